@@ -64,6 +64,8 @@ struct enrollment_settings {
   bool enabled = false;
   /// Whether the data directory has an identity, whose settings are included.
   bool is_applied = false;
+  /// Set until the first server has created the cluster: its management token.
+  std::string founder_token;
   std::vector<std::string> dns_sans;
   std::vector<std::string> ip_sans;
   friend bool operator==(const enrollment_settings&,

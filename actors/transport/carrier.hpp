@@ -25,6 +25,10 @@ namespace praetor::actors::io {
 /// heartbeats in the other.
 enum class priority : std::uint8_t { control, bulk };
 
+/// In front of an address, it selects a separate, short-lived connection that
+/// verifies the server but presents no certificate.
+inline constexpr const char* anonymous_prefix = "anonymous@";
+
 /// By datacenter: the "host:port" of mesh gateways that lead to its servers.
 using gateway_routes = std::map<std::string, std::vector<std::string>>;
 

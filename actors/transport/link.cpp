@@ -17,6 +17,8 @@ namespace {
 /// Ticks between two searches for channels whose handles nobody holds. One that
 /// is found twice in a row is closed, with its socket.
 constexpr int ticks_per_look = 64;
+/// Servers accept few anonymous connections, so those are closed sooner.
+constexpr int ticks_per_anonymous_look = 4;
 
 /// Connections whose time limits are checked in one turn. Each may need a ping.
 constexpr int sweeps_per_turn = 128;
@@ -185,7 +187,7 @@ void link_core::on_tick() {
       one->forgive_silence(now_at);
   if (unswept_.empty())
     unswept_.assign(connections.begin(), connections.end());
-  if (++ticks_ % ticks_per_look == 0)
+  if (++ticks_ % ticks_per_anonymous_look == 0)
     drop_unheld();
   on.drain();
 }
@@ -195,6 +197,11 @@ void link_core::drop_unheld() {
   {
     std::lock_guard guard(mutex);
     for (auto at = peers.begin(); at != peers.end();) {
+      if (ticks_ % ticks_per_look != 0 &&
+          !at->first.first.starts_with(anonymous_prefix)) {
+        ++at;
+        continue;
+      }
       auto& one = at->second;
       bool held = !one.to->is_idle();
       for (auto& [name, handle] : one.handles)

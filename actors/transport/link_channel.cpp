@@ -345,7 +345,10 @@ void channel::dial() {
   set_alarm(attempt_max());
   if (behind_gateway_ && gateway_.empty())
     return on_lost("no route through mesh gateways is known");
-  auto parts = health::split_host_port(behind_gateway_ ? gateway_ : address_);
+  auto target = behind_gateway_ ? gateway_ : address_;
+  if (target.starts_with(anonymous_prefix))
+    target.erase(0, std::string_view(anonymous_prefix).size());
+  auto parts = health::split_host_port(target);
   if (!parts)
     return on_lost(parts.failure().text);
   auto port = std::atoi(parts->port.c_str());

@@ -94,6 +94,8 @@ void connection::on_connected(int status) {
     begun = fail(errc::io, uv_strerror(status));
   else if (auto server = gossip::parse_gateway_address(peer_))
     begun = begin_tls(tls ? tls->dial_through_gateway(*server) : nullptr);
+  else if (tls && peer_.starts_with(anonymous_prefix))
+    begun = begin_tls(tls->dial_anonymously());
   else if (tls && (tls->dials() || (prefers_tls_ && tls->can_dial())))
     begun = begin_tls(tls->dial(by_ == priority::control));
   if (!begun) {
@@ -344,9 +346,13 @@ void connection::on_request(const frame_header& header,
   }
   auto& one = **what;
   if (auto& values = one.content();
-      values.size() == 2 && values.match_element<remote_request>(1))
-    values.get_mutable_as<remote_request>(1).received_at =
-        instant{heard_ - input_delay_};
+      values.size() == 2 && values.match_element<remote_request>(1)) {
+    auto& request = values.get_mutable_as<remote_request>(1);
+    request.received_at = instant{heard_ - input_delay_};
+    // For the audit log: an anonymous peer is known only by its address.
+    if (core_->is_for_strangers(name))
+      request.node = peer_;
+  }
   one.mid = caf::message_id{header.id | caf::message_id::default_async_value};
   one.sender = is_request ? answers_ : nullptr;
   found->second->enqueue(*std::move(what), &core_->on);

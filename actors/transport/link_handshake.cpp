@@ -139,6 +139,9 @@ status connection::check_peer() {
 
 status connection::on_secure() {
   auto text = secure_->read();
+  if (SSL_get_verify_result(secure_->raw()) ==
+      X509_V_ERR_APPLICATION_VERIFICATION)
+    return fail(errc::denied, foreign_ca_text);
   if (auto verdict = SSL_get_verify_result(secure_->raw());
       !secure_->failure().empty() && verdict != X509_V_OK)
     return fail(errc::denied, "tls: " + secure_->failure() + ": " +

@@ -41,6 +41,26 @@ int verify_gateway_peers(SSL* connection, int*, void*) {
   return SSL_TLSEXT_ERR_OK;
 }
 
+// The certificate with the pinned key becomes the only trust anchor. A peer can
+// copy that certificate, but cannot sign its own with it.
+int verify_pinned_chain(X509_STORE_CTX* context, void* pin) {
+  auto* presented = X509_STORE_CTX_get0_untrusted(context);
+  auto* anchors = sk_X509_new_null();
+  for (int i = 1; anchors && i < sk_X509_num(presented); ++i)
+    if (auto* candidate = sk_X509_value(presented, i);
+        http::pin_of(*candidate) == *static_cast<const std::string*>(pin))
+      sk_X509_push(anchors, candidate);
+  bool is_valid = false;
+  if (sk_X509_num(anchors) > 0) {
+    X509_STORE_CTX_set0_trusted_stack(context, anchors);
+    is_valid = X509_verify_cert(context) == 1;
+  } else {
+    X509_STORE_CTX_set_error(context, X509_V_ERR_APPLICATION_VERIFICATION);
+  }
+  sk_X509_free(anchors);
+  return is_valid ? 1 : 0;
+}
+
 } // namespace
 
 peer_credentials credentials_of_peer(const SSL& connection) {
@@ -71,7 +91,7 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
       return made.failure();
     out = *std::move(made);
   }
-  if (how.requests_certificate()) {
+  if (how.requests_certificate() || how.enrollment.enabled) {
     tls_identity nobody;
     for (auto& one : own.authorities)
       nobody.authorities.emplace_back(X509_dup(one.get()));
@@ -94,7 +114,8 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
     SSL_CTX_set_tlsext_servername_callback(in.get(), verify_gateway_peers);
     if (!how.rpc.verify_incoming)
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_NONE, nullptr);
-    if (how.rpc.verify_incoming && how.issues_certificates())
+    if (how.rpc.verify_incoming &&
+        (how.issues_certificates() || how.enrollment.enabled))
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_PEER, nullptr); // or show none
   }
   std::vector<std::string> pins;
@@ -107,10 +128,26 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
   dials_ = dials;
   verifies_outgoing_ = how.verify_outgoing;
   asking_ = std::move(asking);
+  requests_certificate_ = how.requests_certificate();
   in_ = std::move(in);
   demands_ = how.rpc.verify_incoming;
   names_servers_ = how.verify_server_hostname;
   trusts_mesh_ = how.requests_certificate() || how.issues_certificates();
+  return {};
+}
+
+status link_tls::trust_only(std::string ca_pin,
+                            const tls_protocol_settings& how) {
+  auto context = make_tls_context(TLS_client_method(), {}, how);
+  if (!context)
+    return context.failure();
+  if (auto ok = demand_certificates(**context, {}); !ok)
+    return ok;
+  std::lock_guard guard(mutex_);
+  only_pin_ = std::move(ca_pin);
+  out_ = *std::move(context);
+  SSL_CTX_set_cert_verify_callback(out_.get(), verify_pinned_chain, &only_pin_);
+  dials_ = verifies_outgoing_ = names_servers_ = true;
   return {};
 }
 
@@ -146,7 +183,7 @@ bool link_tls::tells_servers() const {
 
 praetor::io::tls_ptr link_tls::dial(bool may_ask) const {
   std::lock_guard guard(mutex_);
-  return make_end(may_ask && asking_ ? asking_.get() : out_.get(),
+  return make_end(may_ask && requests_certificate_ ? asking_.get() : out_.get(),
                   SSL_set_connect_state);
 }
 
@@ -162,6 +199,11 @@ link_tls::dial_through_gateway(const gossip::gateway_address& server) const {
     return nullptr;
   SSL_set_verify(end.get(), SSL_VERIFY_PEER, nullptr);
   return end;
+}
+
+praetor::io::tls_ptr link_tls::dial_anonymously() const {
+  std::lock_guard guard(mutex_);
+  return make_end(asking_.get(), SSL_set_connect_state);
 }
 
 praetor::io::tls_ptr link_tls::accept() const {

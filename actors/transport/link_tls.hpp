@@ -23,6 +23,9 @@ inline constexpr char tls_first_byte = 0x16;
 /// Text that OpenSSL gets at once: the largest record (the same section).
 inline constexpr std::size_t tls_record_bytes = 16u << 10;
 
+inline constexpr const char* foreign_ca_text =
+    "tls: the server's CA does not match the join token";
+
 /// What a peer is by the certificate that it has presented.
 enum class peer_kind : std::uint8_t {
   unknown,
@@ -51,6 +54,9 @@ public:
   explicit link_tls(std::string_view domain);
 
   status configure(const tls_identity& own, const tls_settings& how);
+  /// Instead of `configure`, for joining: accepts only servers whose chain
+  /// leads to the CA with this pin, and presents no certificate. Call it once.
+  status trust_only(std::string ca_pin, const tls_protocol_settings& how);
 
   /// Whether we use TLS on connections that we open.
   bool dials() const;
@@ -71,6 +77,7 @@ public:
   /// certificate to present. An agent that gets its certificate from servers
   /// presents none where it may ask for one (true).
   praetor::io::tls_ptr dial(bool may_ask = false) const;
+  praetor::io::tls_ptr dial_anonymously() const;
   praetor::io::tls_ptr accept() const;
   /// Always presents the own certificate and verifies the server's name.
   praetor::io::tls_ptr
@@ -94,6 +101,8 @@ private:
   tls_context_ptr out_;    // also without `dials_`, see `can_dial`
   tls_context_ptr asking_; // for who has no certificate yet; none: has one
   tls_context_ptr in_;     // none: no certificate to present
+  std::string only_pin_;
+  bool requests_certificate_ = false;
   bool dials_ = false;
   bool verifies_outgoing_ = false;
   bool demands_ = false;
