@@ -26,7 +26,7 @@ ROOMS = {
                "transport", "probes", "certificates", "metrics", "profile",
                "writes", "raft", "leader", "server", "backup", "serving", "dns",
                "gossip", "agent", "proxies", "offline", "migration", "peering",
-               "node", "move", "host", "sim", "lab", ""],
+               "enrollment", "node", "move", "host", "sim", "lab", ""],
     "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",
              "client", "ca", "cloud", "doctor", "cli"],
     "storage": ["state", "disk", "consul"],

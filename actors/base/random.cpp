@@ -1,7 +1,9 @@
 #include "actors/base/random.hpp"
 
 #include <cstdio>
+#include <openssl/rand.h>
 #include <random>
+#include <vector>
 
 namespace praetor::actors {
 
@@ -21,6 +23,13 @@ std::string make_uuid() {
                 static_cast<unsigned long long>(low >> 48),
                 static_cast<unsigned long long>(low & 0xFFFFFFFFFFFFull));
   return text;
+}
+
+result<std::string> make_secret_bytes(std::size_t count) {
+  std::vector<unsigned char> bytes(count);
+  if (RAND_priv_bytes(bytes.data(), static_cast<int>(count)) != 1)
+    return fail(errc::io, "failed to generate random bytes");
+  return std::string(bytes.begin(), bytes.end());
 }
 
 } // namespace praetor::actors

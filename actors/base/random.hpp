@@ -2,6 +2,8 @@
 
 // Random numbers from the operating system.
 
+#include "protocol/base/result.hpp"
+
 #include <cstdint>
 #include <string>
 
@@ -12,5 +14,7 @@ std::uint64_t random_seed();
 
 /// A random UUID (RFC 4122, version 4).
 std::string make_uuid();
+
+result<std::string> make_secret_bytes(std::size_t count);
 
 } // namespace praetor::actors

@@ -21,4 +21,8 @@ inline std::uint64_t wall_now_ms() {
   return static_cast<std::uint64_t>(wall_now() / 1'000'000);
 }
 
+inline std::int64_t wall_seconds() {
+  return wall_now() / std::nano::den;
+}
+
 } // namespace praetor::actors

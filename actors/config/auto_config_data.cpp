@@ -15,6 +15,14 @@ constexpr const char* auto_certificate_file = "auto-config-certificate.json";
 /// Room for a CA bundle with thousands of certificates.
 constexpr std::size_t auto_file_bytes_max = std::size_t{16} << 20U;
 
+result<std::string> read_auto_file(const std::string& data_dir,
+                                   const char* name) {
+  return storage::posix_disk().read_all(data_dir + "/" + name,
+                                        auto_file_bytes_max);
+}
+
+} // namespace
+
 boost::json::object distributed_settings(const agent_config& server,
                                          const client_enrollment& client) {
   const auto& acl = server.acl;
@@ -51,14 +59,6 @@ void set_dotted_key(boost::json::object& root, std::string_view key,
   }
   (*section)[key] = value;
 }
-
-result<std::string> read_auto_file(const std::string& data_dir,
-                                   const char* name) {
-  return storage::posix_disk().read_all(data_dir + "/" + name,
-                                        auto_file_bytes_max);
-}
-
-} // namespace
 
 std::string encode_auto_settings(const agent_config& server,
                                  const client_enrollment& client) {

@@ -17,7 +17,12 @@ struct client_enrollment {
   std::vector<std::string> join_addresses;
 };
 
+void set_dotted_key(boost::json::object& root, std::string_view key,
+                    const boost::json::value& value);
+
 /// A JSON object with dotted setting names as keys.
+boost::json::object distributed_settings(const agent_config& server,
+                                         const client_enrollment& client);
 std::string encode_auto_settings(const agent_config& server,
                                  const client_enrollment& client);
 

@@ -6,6 +6,8 @@
 #include "actors/config/draft.hpp"
 #include "actors/config/files.hpp"
 #include "actors/config/flags.hpp"
+#include "actors/config/identity_files.hpp"
+#include "actors/config/identity_settings.hpp"
 #include "actors/config/origins.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/reloadable.hpp"
@@ -63,10 +65,8 @@ std::string format_of(const std::string& text) {
   return first != text.npos && text[first] == '{' ? "json" : "hcl";
 }
 
-} // namespace
-
-result<config_draft> build_draft(const agent_flags& flags,
-                                 setting_origins* origins) {
+result<config_draft> read_sources(const agent_flags& flags,
+                                  setting_origins* origins) {
   draft_builder builder(origins);
   auto& config = builder.draft.config;
   if (flags.dev_mode)
@@ -101,9 +101,43 @@ result<config_draft> build_draft(const agent_flags& flags,
   if (config.node_name.empty())
     config.node_name = host_name();
   finish_otel_settings(flags, config);
-  if (auto done = finish_config(builder.draft); !done)
-    return done.failure();
   return std::move(builder.draft);
+}
+
+// Reads the sources again, on top of the settings of the host's enrollment.
+result<config_draft>
+build_enrolled_draft(agent_flags flags, setting_origins* origins,
+                     const std::string& data_dir,
+                     const model::host_identity& identity) {
+  auto defaults = host_defaults(identity, data_dir);
+  if (!defaults)
+    return defaults.failure();
+  flags.auto_config = *std::move(defaults);
+  if (origins != nullptr)
+    *origins = {};
+  auto draft = read_sources(flags, origins);
+  auto done = draft ? finish_config(*draft) : draft.failure();
+  if (done)
+    done = finish_enrolled_config(draft->config, identity);
+  if (!done)
+    return done.failure();
+  return draft;
+}
+
+} // namespace
+
+result<config_draft> build_draft(const agent_flags& flags,
+                                 setting_origins* origins) {
+  auto draft = read_sources(flags, origins);
+  if (!draft)
+    return draft;
+  // `validate` may lack access to the identity; the agent checks again.
+  if (auto& dir = draft->config.data_dir; !dir.empty() && !flags.dev_mode)
+    if (auto identity = load_host_identity(dir))
+      return build_enrolled_draft(flags, origins, dir, *identity);
+  if (auto done = finish_config(*draft); !done)
+    return done.failure();
+  return draft;
 }
 
 void preset_dev_mode(config_draft& draft) {

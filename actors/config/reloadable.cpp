@@ -40,6 +40,7 @@ void take_reloadable_tls(tls_settings& running, tls_settings fresh) {
   fresh.auto_encrypt_dns_san = running.auto_encrypt_dns_san;
   fresh.auto_encrypt_ip_san = running.auto_encrypt_ip_san;
   fresh.auto_config = running.auto_config;
+  fresh.enrollment = running.enrollment;
   running = std::move(fresh);
 }
 

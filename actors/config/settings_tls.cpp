@@ -127,6 +127,13 @@ constexpr setting certificate_table[] = {
     FIXED("auto_encrypt.ip_san", config.tls.auto_encrypt_ip_san,
           "Additional IP addresses for the client agent's certificate."),
 
+    FIXED("enrollment.enabled", config.tls.enrollment.enabled,
+          "Refuses to start unless `praetor cluster init` or `join` has "
+          "enrolled the data directory."),
+    FIXED("enrollment.dns_sans", config.tls.enrollment.dns_sans,
+          "Additional DNS names for an enrolled host's certificate."),
+    FIXED("enrollment.ip_sans", config.tls.enrollment.ip_sans,
+          "Additional IP addresses for an enrolled host's certificate."),
     FIXED("auto_config.enabled", config.tls.auto_config.enabled,
           "Makes this client agent request its certificate, gossip key, agent "
           "token and security settings from the servers."),

@@ -155,7 +155,8 @@ status check_tls(const agent_config& config) {
         std::tuple("tls.grpc", &tls.grpc, config.ports.grpc_tls > 0)}) {
     if (!is_used)
       continue;
-    if (auto files = read_tls_files(*protocol, tls.requests_certificate());
+    if (auto files = read_tls_files(*protocol, tls.requests_certificate() ||
+                                                   tls.enrollment.enabled);
         !files)
       return bad_input(files.failure().text + " (" + block + ")");
   }

@@ -59,6 +59,12 @@ result<tls_identity> read_tls_files(const tls_protocol_settings& from,
 }
 
 result<tls_identity> read_rpc_tls_files(const tls_settings& tls) {
+  if (tls.enrollment.enabled) {
+    // The identity has a certificate and a CA, so no file is required.
+    auto files = tls.rpc;
+    files.verify_incoming = false;
+    return read_tls_files(files, true);
+  }
   if (tls.verify_outgoing && tls.rpc.ca_file.empty() && tls.rpc.ca_path.empty())
     return bad_input("VerifyOutgoing set, and no CA certificate provided!");
   return read_tls_files(tls.rpc, tls.requests_certificate());

@@ -5,6 +5,8 @@
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/advertised_ports.hpp"
+#include "actors/config/identity_files.hpp"
+#include "actors/config/identity_settings.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/federation/gateway_locator.hpp"
 #include "actors/gossip/federation/tunnel.hpp"
@@ -73,7 +75,13 @@ status take_keys(gossip_prober_parts& into, const agent_config& config,
       return file->save(now);
     };
   }
-  if (ring.empty() && !wished.key.empty()) {
+  if (config.tls.enrollment.is_applied) {
+    auto identity = load_host_identity(config.data_dir);
+    if (!identity)
+      return identity.failure();
+    ring = keyring_of(identity->trust);
+    into.has_managed_keys = true;
+  } else if (ring.empty() && !wished.key.empty()) {
     auto key = http::decode_base64(wished.key);
     if (!key)
       return key.failure();

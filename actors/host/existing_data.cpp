@@ -1,6 +1,6 @@
 #include "actors/host/existing_data.hpp"
 
-#include "actors/enrollment/files.hpp"
+#include "actors/config/identity_files.hpp"
 #include "actors/offline/new_server.hpp"
 #include "actors/offline/survivor.hpp"
 #include "http/pki/host_certificates.hpp"

@@ -1,7 +1,7 @@
 #include "actors/host/setup.hpp"
 
 #include "actors/base/spare_blocks.hpp"
-#include "actors/enrollment/files.hpp"
+#include "actors/config/identity_files.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit_setup.hpp"
 #include "protocol/health/wording.hpp"

@@ -1,9 +1,9 @@
 #include "actors/host/steps.hpp"
 
 #include "actors/base/log.hpp"
+#include "actors/config/identity_files.hpp"
 #include "actors/config/template.hpp"
-#include "actors/enrollment/files.hpp"
-#include "actors/enrollment/setup.hpp"
+#include "actors/node/enroll.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
 #include "storage/disk/posix_disk.hpp"

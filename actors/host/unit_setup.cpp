@@ -1,7 +1,7 @@
 #include "actors/host/unit_setup.hpp"
 
 #include "actors/config/flags.hpp"
-#include "actors/enrollment/files.hpp"
+#include "actors/config/identity_files.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit.hpp"
 #include "http/cli/systemd.hpp"

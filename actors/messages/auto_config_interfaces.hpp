@@ -17,4 +17,16 @@ using auto_config_server_actor = caf::typed_actor<
     /// Creates the agent token. The body is that of `encode_auto_settings`.
     caf::replies_to<at::join, certificate_request>::with<remote_reply>>;
 
+inline constexpr auto enrollment_server_name = caf::atom("enrollment");
+
+/// The same for `praetor cluster`. The bodies are a `model::host_request` and a
+/// `model::host_identity`.
+using enrollment_actor = caf::typed_actor<
+    caf::replies_to<at::call, remote_request>::with<remote_reply>>;
+
+/// The longest time for which a server holds such a request.
+inline constexpr span host_wait_max = std::chrono::seconds(50);
+/// The status of a response from a server that may have missed changes.
+inline constexpr int outdated_identity_status = 203;
+
 } // namespace praetor::actors

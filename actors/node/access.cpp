@@ -12,6 +12,13 @@
 namespace praetor::actors {
 namespace {
 
+// With the first server's token, `cluster init` never leaves the ACL bootstrap
+// open to other clients.
+std::string first_management_secret(const agent_config& config) {
+  return config.acl.master_token.empty() ? config.tls.enrollment.founder_token
+                                         : config.acl.master_token;
+}
+
 // Subscribes the actor to changes of leadership, since only a leader runs it.
 void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
                            const agent_config& config, const server& core) {
@@ -19,7 +26,7 @@ void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
   parts->cluster = core.cluster;
   parts->readers = core.readers;
   parts->time = &on;
-  parts->master_secret = config.acl.master_token;
+  parts->master_secret = first_management_secret(config);
   parts->master_accessor = make_uuid();
   auto housekeeper =
       io::spawn_main(system, &on, acl_housekeeper, std::move(parts));
@@ -91,7 +98,7 @@ void node_access::spawn(caf::actor_system& system,
                  wanted.empty() ? model::anonymous_secret : wanted) != nullptr;
     };
   if (!rules.asks_others)
-    rules.first_records = [secret = config.acl.master_token] {
+    rules.first_records = [secret = first_management_secret(config)] {
       return model::acl_begin{secret, make_uuid(), wall_now()};
     };
   for (auto& on : loops)

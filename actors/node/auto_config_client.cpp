@@ -120,6 +120,24 @@ result<auto_config_response> retry_auto_config(const agent_config& config,
 
 } // namespace
 
+status with_early_carrier(
+    const agent_config& config, std::shared_ptr<const io::link_tls> tls,
+    const std::function<void(caf::actor_system&, io::carrier&)>& use) {
+  // Never destroyed, because CAF's shutdown has known races.
+  static auto* const runtime =
+      std::make_unique<auto_config_runtime>(config).release();
+  auto carrier = make_carrier(runtime->system, runtime->loop, config,
+                              make_uuid(), std::move(tls));
+  if (!carrier)
+    return carrier.failure();
+  (*carrier)->start();
+  runtime->loop.start();
+  use(runtime->system, **carrier);
+  (*carrier)->stop();
+  runtime->loop.stop();
+  return {};
+}
+
 status fetch_auto_config(const agent_config& config, agent_events& events) {
   if (auto ok = claim_data_dir(config.data_dir); !ok)
     return ok;
@@ -135,19 +153,13 @@ status fetch_auto_config(const agent_config& config, agent_events& events) {
   node_certificates certificates;
   if (auto ok = certificates.open(config); !ok)
     return ok;
-  // Never destroyed, because CAF's shutdown has known races.
-  static auto* const runtime =
-      std::make_unique<auto_config_runtime>(config).release();
-  auto carrier = make_carrier(runtime->system, runtime->loop, config,
-                              make_uuid(), certificates.links());
-  if (!carrier)
-    return carrier.failure();
   log::info("agent.auto_config: retrieving the initial configuration");
-  (*carrier)->start();
-  runtime->loop.start();
-  auto response = retry_auto_config(config, runtime->system, **carrier, events);
-  (*carrier)->stop();
-  runtime->loop.stop();
+  result<auto_config_response> response(std::in_place);
+  auto fetch = [&](caf::actor_system& system, io::carrier& carrier) {
+    response = retry_auto_config(config, system, carrier, events);
+  };
+  if (auto ok = with_early_carrier(config, certificates.links(), fetch); !ok)
+    return ok;
   if (!response)
     return response.failure();
   // The settings are saved last, because they mark the exchange as complete.

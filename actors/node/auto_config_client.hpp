@@ -4,8 +4,14 @@
 
 #include "actors/config/config.hpp"
 #include "actors/node/agent_events.hpp"
+#include "actors/transport/link.hpp"
 
 namespace praetor::actors {
+
+/// Runs `use` with a carrier, before the node exists.
+status with_early_carrier(
+    const agent_config& config, std::shared_ptr<const io::link_tls> tls,
+    const std::function<void(caf::actor_system&, io::carrier&)>& use);
 
 /// Requests the agent's certificate and settings, and saves them in the data
 /// directory. Retries until a server provides them or a signal ends the agent.

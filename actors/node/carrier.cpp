@@ -121,7 +121,7 @@ make_carrier(caf::actor_system& system, io::loop& on,
   chosen.for_servers = {raft_name, sessions_name, bootstrapper_name,
                         acl_copier_name};
   chosen.for_proven_servers = {gossip_tunnel_name, gateway_locator_name};
-  chosen.for_strangers = {auto_config_server_name};
+  chosen.for_strangers = {auto_config_server_name, enrollment_server_name};
   // With auto_config alone, the signer only renews certificates.
   if (config.tls.auto_encrypt_allow_tls)
     chosen.for_strangers.push_back(certificate_signer_name);

@@ -46,7 +46,9 @@ status node_certificates::configure_links(tls_settings files) {
   auto own = read_rpc_tls_files(files);
   if (!own)
     return own.failure();
-  std::string authorities;
+  if (!enrolled_.certificate.empty())
+    own->own = {};
+  auto authorities = enrolled_.authorities;
   for (auto& one : own->authorities)
     authorities += http::to_pem(one.get());
   std::int64_t end = 0;
@@ -61,10 +63,12 @@ status node_certificates::configure_links(tls_settings files) {
     if (auto pair =
             http::read_key_pair(protocol->cert_file, protocol->key_file))
       note_expiry(*pair);
-  if (auto ok = add_signed(more_, *own); !ok)
-    return ok;
+  for (const auto* identity : {&enrolled_, &more_})
+    if (auto ok = add_signed(*identity, *own); !ok)
+      return ok;
   auto how = files;
   how.verify_server_hostname |= more_.names_servers;
+  how.enrollment.enabled |= !enrolled_.authorities.empty();
   how.auto_encrypt_tls &= !dials_plain_;
   if (auto ok = links_->configure(*own, how); !ok)
     return ok;
@@ -81,7 +85,7 @@ void node_certificates::reload(const agent_config& config,
     log::error("agent: failed to reload the RPC TLS certificates, using the "
                "previous ones: {}",
                ok.failure().text);
-  if (auto ok = https.configure(config.tls, more_); !ok)
+  if (auto ok = https.configure(config.tls, issued()); !ok)
     log::error("agent: failed to reload the HTTPS certificates, using the "
                "previous ones: {}",
                ok.failure().text);
@@ -93,7 +97,16 @@ status node_certificates::add(signed_identity more, http_service& https) {
   dials_plain_ = dials_plain_ && more_.certificate.empty();
   if (auto ok = configure_links(files_); !ok)
     return ok;
-  return https.configure(files_, more_);
+  return https.configure(files_, issued());
+}
+
+status node_certificates::use_enrolled(signed_identity enrolled,
+                                       http_service& https) {
+  std::lock_guard guard(mutex_);
+  enrolled_ = std::move(enrolled);
+  if (auto ok = configure_links(files_); !ok)
+    return ok;
+  return https.configure(files_, issued());
 }
 
 bool node_certificates::switch_tls() {

@@ -22,6 +22,8 @@ public:
   void reload(const agent_config& config, http_service& https);
   /// Adds what an authority has signed, instead of what it had before.
   status add(signed_identity more, http_service& https);
+  /// The same for the agent CA. For RPC, its certificate replaces `cert_file`.
+  status use_enrolled(signed_identity enrolled, http_service& https);
 
   /// Dials without TLS from now on, or with it again. False, and changes
   /// nothing, where peers are verified or this node has got a certificate.
@@ -38,11 +40,15 @@ public:
 
 private:
   status configure_links(tls_settings files);
+  const signed_identity& issued() const {
+    return enrolled_.certificate.empty() ? more_ : enrolled_;
+  }
 
   std::shared_ptr<io::link_tls> links_;
   mutable std::mutex mutex_; // guards what follows
   tls_settings files_;       // as configured
   signed_identity more_;
+  signed_identity enrolled_;
   std::string authorities_; // of the files, PEM
   bool dials_plain_ = false;
   std::int64_t end_of_files_ = 0;

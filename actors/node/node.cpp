@@ -383,6 +383,8 @@ result<std::unique_ptr<node>> node::make(agent_config config,
   auto& core = *made->core_loop;
   if (auto ok = made->certificates.open(made->config); !ok)
     return ok.failure();
+  if (auto ok = made->open_identity(); !ok)
+    return ok.failure();
   auto on_accept = [&metrics = made->collected, &core] {
     metrics_recorder(metrics.get(), &core).count("rpc.accept_conn");
   };
@@ -444,6 +446,7 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   spawn_backup_keeper(parts.system, *parts.loops.front(), parts.config,
                       parts.core, parts.backups);
   parts.spawn_signer();
+  parts.spawn_enrollment();
   parts.carrier->start();
   parts.spawn_dns();
   define(parts.config, std::move(services), std::move(checks));

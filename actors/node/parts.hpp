@@ -30,6 +30,8 @@
 
 namespace praetor::actors {
 
+struct identity_keeper_parts;
+
 class node::parts {
 public:
   explicit parts(agent_config given) : config(std::move(given)) {}
@@ -48,7 +50,10 @@ public:
   std::vector<std::unique_ptr<io::listener>> dns_listeners;
   std::vector<int> udp_sockets;
 
+  std::shared_ptr<identity_keeper_parts> enrolled; // null without an identity
+
   status open_ports();
+  status open_identity();
 
   // -- while it runs ----------------------------------------------------------
   system_config caf_config{config};
@@ -122,6 +127,8 @@ public:
   void spawn_signer();
   void spawn_auto_config_server(const certificate_signer_parts& signing);
   void spawn_certificate_keeper();
+  caf::actor serve_enrollment();
+  void spawn_enrollment();
   void spawn_bootstrapper();
   void spawn_agent(std::function<void()> on_leave, reload_handler on_reload);
   void spawn_lanes();

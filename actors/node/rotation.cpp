@@ -1,4 +1,4 @@
-#include "actors/enrollment/files.hpp"
+#include "actors/config/identity_files.hpp"
 #include "actors/enrollment/rotation/driver.hpp"
 #include "actors/node/parts.hpp"
 

@@ -63,7 +63,8 @@ struct from_disk {
 };
 
 bool begins_alone(const agent_config& config) {
-  return config.bootstrap || config.bootstrap_expect == 1;
+  return config.bootstrap || config.bootstrap_expect == 1 ||
+         !config.tls.enrollment.founder_token.empty();
 }
 
 // Who votes where the log begins: in a data directory the log's first entry

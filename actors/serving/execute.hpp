@@ -25,6 +25,8 @@ void execute(const open_request& to, const serving_parts& with,
              http::key_restore_action&& asked);
 void execute(const open_request& to, const serving_parts& with,
              http::migration_action&& asked);
+void execute(const open_request& to, const serving_parts& with,
+             http::cluster_action&& action);
 /// Asks the agent, or the servers where only they know.
 void execute(const open_request& to, const serving_parts& with,
              http::agent_action&& asked);

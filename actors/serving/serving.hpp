@@ -22,6 +22,7 @@
 namespace praetor::actors {
 
 struct admission_gates;
+struct adoption_parts;
 class agent_cache;
 class server_rate_limiter;
 
@@ -56,6 +57,7 @@ struct serving_parts {
   std::shared_ptr<const agent_cache> views;    // null: everything is forwarded
   consul_forwarder_actor consul_forwarder;     // null on client agents
   migration_operator_actor migration_operator; // null on client agents
+  std::shared_ptr<const adoption_parts> adoption; // null on client agents
 
   /// Metrics that every request would update take a lock, so they are recorded
   /// only if Prometheus or a sink is configured.

@@ -2,14 +2,15 @@
 
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/maker.hpp"
-#include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/strings.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <array>
+#include <openssl/sha.h>
 #include <set>
 
 namespace praetor::http {
@@ -19,6 +20,15 @@ constexpr std::int64_t agent_ca_seconds = std::int64_t{3650} * 24 * 3600;
 /// Certificates are backdated for hosts whose clocks are behind.
 constexpr std::int64_t host_clock_skew_seconds = 300;
 constexpr std::string_view host_name_prefix = "praetor host ";
+
+// Empty after a failure, which matches no stored pin or ID.
+std::string hex_digest(std::string_view bytes) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr,
+                 EVP_sha256(), nullptr) != 1)
+    return {};
+  return to_hex(std::string(digest.begin(), digest.end()));
+}
 
 result<issued_pair> sign_agent_ca(certificate_maker& maker, X509* issuer,
                                   EVP_PKEY* key) {
@@ -208,7 +218,7 @@ std::string pin_of(X509& certificate) {
   auto size = i2d_X509_PUBKEY(X509_get_X509_PUBKEY(&certificate), &der);
   if (size <= 0)
     return {};
-  auto pin = sha256(std::string(der, std::next(der, size)));
+  auto pin = hex_digest(std::string(der, std::next(der, size)));
   OPENSSL_free(der);
   return pin;
 }
@@ -224,17 +234,17 @@ std::string host_id_of(X509& certificate) {
 }
 
 std::string join_secret_hash(std::string_view secret) {
-  return sha256(secret);
+  return hex_digest(secret);
 }
 
 std::string join_token_id(std::string_view secret) {
   constexpr std::size_t digits = 12;
-  return sha256(secret).substr(0, digits);
+  return hex_digest(secret).substr(0, digits);
 }
 
 std::string host_id_for(std::string_view credential) {
   constexpr std::size_t digits = 40;
-  return sha256(credential).substr(0, digits);
+  return hex_digest(credential).substr(0, digits);
 }
 
 } // namespace praetor::http

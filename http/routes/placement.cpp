@@ -68,7 +68,8 @@ request_placement place_action([[maybe_unused]] const T& request) {
             is_fresh};
   } else if constexpr (listed_in<T, query_action, transaction_read>) {
     return {runs_on::server, request.options.level != consistency::stale};
-  } else if constexpr (listed_in<T, write_action, key_restore_action>) {
+  } else if constexpr (listed_in<T, write_action, key_restore_action,
+                                 cluster_action>) {
     return {runs_on::server, true};
   } else if constexpr (listed_in<T, snapshot_action>) {
     if (request.use == snapshot_use::tell_backups)

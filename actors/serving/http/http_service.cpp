@@ -127,7 +127,8 @@ status http_service::configure(const tls_settings& files,
                          serves protocol) -> result<secure_ptr> {
     if (!is_enabled)
       return secure_ptr();
-    auto own = read_tls_files(settings, files.requests_certificate());
+    auto own = read_tls_files(settings, files.requests_certificate() ||
+                                            files.enrollment.enabled);
     if (!own)
       return own.failure();
     // The mesh's roots are left out: they sign every service's certificate, and

@@ -29,7 +29,7 @@ struct host_request {
 
 struct host_identity {
   host_record host;
-  /// A client agent gets it without the CAs' keys, the lineage and `rotation`.
+  /// Without `rotation`, and for a client agent without the CAs' keys.
   cluster_trust trust;
   std::string settings; // as for auto_config
   /// The RPC and gossip addresses of the current servers.

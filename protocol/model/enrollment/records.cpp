@@ -2,7 +2,6 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/gossip/keyring.hpp"
 #include "protocol/model/enrollment/fields.hpp"
 
 #include <array>
@@ -72,10 +71,11 @@ status check_trust(const cluster_trust& trust) {
       trust.authorities.size() > agent_cas_max)
     return bad_input("a cluster must have a generation and 1 to " +
                      std::to_string(agent_cas_max) + " agent CAs");
-  gossip::keyring ring;
   for (const auto& key : trust.gossip_keys)
-    if (auto ok = ring.install(key); !ok)
-      return ok;
+    if (trust.gossip_keys.size() > cluster_gossip_keys_max ||
+        (key.size() != 16 && key.size() != 24 && key.size() != 32))
+      return bad_input(
+          "a cluster may have 16 gossip keys of 16, 24 or 32 bytes");
   return check_certificate_ttl(trust.certificate_ttl);
 }
 

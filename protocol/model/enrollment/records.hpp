@@ -21,6 +21,7 @@ inline constexpr span host_certificate_ttl_min = std::chrono::seconds(3);
 inline constexpr span host_certificate_ttl_max = std::chrono::hours(365 * 24);
 
 inline constexpr std::size_t agent_cas_max = 16;
+inline constexpr std::size_t cluster_gossip_keys_max = 16;
 
 enum class host_role : std::uint8_t { client, server };
 const char* to_text(host_role role);

@@ -1,7 +1,6 @@
 // Combines the enrollment records of a backup with those of the running
 // cluster.
 
-#include "protocol/gossip/keyring.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
 #include "storage/state/enrollment/table.hpp"
 
@@ -28,7 +27,7 @@ model::cluster_trust merge_trust(model::cluster_trust backup,
   append_distinct(backup.authorities, running.authorities,
                   model::agent_cas_max - 1);
   append_distinct(backup.gossip_keys, running.gossip_keys,
-                  gossip::keys_max - 1);
+                  model::cluster_gossip_keys_max - 1);
   backup.generation =
       std::max(backup.generation, running.generation) + restore_generation_gap;
   backup.rotation.clear();

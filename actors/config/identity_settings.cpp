@@ -1,0 +1,109 @@
+#include "actors/config/identity_settings.hpp"
+
+#include "actors/config/auto_config_data.hpp"
+#include "actors/config/files.hpp"
+#include "actors/config/node_settings.hpp"
+#include "http/cloud/discover.hpp"
+#include "http/json/members.hpp"
+
+#include <boost/json.hpp>
+
+namespace praetor::actors {
+
+std::string encode_host_settings(const agent_config& server,
+                                 const model::host_record& host) {
+  client_enrollment client;
+  client.node = host.node;
+  client.agent_token = host.agent_token.secret;
+  auto settings = distributed_settings(server, client);
+  settings["domain"] = server.domain;
+  return boost::json::serialize(settings);
+}
+
+// Gossip keys and server addresses change, so they are not settings.
+result<boost::json::object> host_defaults(const model::host_identity& identity,
+                                          const std::string& data_dir) {
+  const auto& host = identity.host;
+  agent_config expected;
+  expected.node_name = host.node;
+  expected.datacenter = host.datacenter;
+  auto settings = decode_auto_settings(identity.settings, expected);
+  if (!settings)
+    return settings;
+  auto set = [&](std::string_view key, const auto& value) {
+    set_dotted_key(*settings, key, boost::json::value(value));
+  };
+  set("domain", http::text_at(*parse_json_object(identity.settings), "domain"));
+  set("enrollment.enabled", true);
+  set("tls.internal_rpc.verify_incoming", true);
+  set("tls.internal_rpc.verify_server_hostname", true);
+  set("acl.tokens.dns", host.dns_token.secret);
+  if (host.role == model::host_role::client)
+    return settings;
+  set("server", true);
+  set("ui_config.enabled", true);
+  set("snapshot.path", data_dir + "/backups");
+  return settings;
+}
+
+status finish_enrolled_config(agent_config& config,
+                              const model::host_identity& identity) {
+  const auto& host = identity.host;
+  if (config.node_name != host.node || config.datacenter != host.datacenter ||
+      config.server != (host.role == model::host_role::server))
+    return bad_input(
+        std::string("data_dir is enrolled as the ") + to_text(host.role) +
+        " \"" + host.node + "\" in datacenter \"" + host.datacenter +
+        "\", which server, node_name and datacenter cannot change");
+  auto& tls = config.tls;
+  if (!tls.rpc.verify_incoming || !tls.verify_server_hostname ||
+      !config.acl.enabled)
+    return bad_input("an enrolled host cannot disable acl.enabled, or "
+                     "verify_incoming or verify_server_hostname for RPC");
+  if (tls.requests_certificate())
+    config.warnings.emplace_back("auto_encrypt.tls and auto_config.enabled "
+                                 "have no effect on an enrolled host");
+  tls.auto_encrypt_tls = false;
+  tls.auto_config.enabled = false;
+  tls.enrollment.enabled = true;
+  tls.enrollment.is_applied = true;
+  if (identity.is_founding)
+    tls.enrollment.founder_token = host.admin_token.secret;
+  return {};
+}
+
+model::host_request make_host_request(const agent_config& config,
+                                      const std::string& credential) {
+  model::host_request request;
+  request.credential = credential;
+  request.dns_names = config.tls.enrollment.dns_sans;
+  request.addresses = config.tls.enrollment.ip_sans;
+  request.addresses.push_back(config.addresses.advertise);
+  return request;
+}
+
+std::vector<std::string> configured_servers(const agent_config& config) {
+  return with_port(config.join.retry_join, config.ports.server);
+}
+
+std::vector<std::string> with_port(const std::vector<std::string>& addresses,
+                                   int port) {
+  auto changed = join_addresses(addresses, port);
+  for (auto& address : changed)
+    if (!http::cloud::is_auto_join(address))
+      address =
+          address.substr(0, address.rfind(':') + 1) + std::to_string(port);
+  return changed;
+}
+
+gossip::keyring keyring_of(const model::cluster_trust& trust) {
+  static_assert(model::cluster_gossip_keys_max <= gossip::keys_max);
+  gossip::keyring ring;
+  for (const auto& key : trust.gossip_keys) {
+    auto ok = ring.install(key);
+    PRAETOR_ASSERT(ok); // `check_trust` has accepted it
+  }
+  return ring;
+}
+
+} // namespace praetor::actors

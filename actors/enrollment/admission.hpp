@@ -1,0 +1,33 @@
+#pragma once
+
+// Decides which host may join, and what an enrolled host may know. No I/O.
+
+#include "protocol/model/enrollment/identity.hpp"
+#include "storage/state/enrollment/table.hpp"
+
+namespace praetor::actors {
+
+/// What gossip knows of the member that has a node name.
+struct name_holder {
+  std::string node_id;
+  bool is_alive = false;
+  bool is_server = false;
+};
+
+/// Null unless the whole secret matches. The token may be unusable.
+storage::join_token_ptr token_of_join_secret(const storage::state& state,
+                                             std::string_view secret);
+
+/// Fails if a live node has the name; with `errc::unavailable` if that may be
+/// about to change. `member` is null if gossip does not know the name.
+/// `may_write_node` refers to the ACL token in the request.
+status check_name_is_free(const storage::state& state,
+                          const model::host_request& request,
+                          const name_holder* member, bool may_write_node,
+                          wall_ns now);
+
+/// The replicated part of the identity. Only servers get the CAs' keys.
+model::host_identity identity_for(const storage::enrollment_table& table,
+                                  const model::host_record& host);
+
+} // namespace praetor::actors

@@ -1,0 +1,243 @@
+#include "actors/node/enroll.hpp"
+
+#include "actors/acl/tokens_file.hpp"
+#include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
+#include "actors/base/wall_clock.hpp"
+#include "actors/config/identity_files.hpp"
+#include "actors/config/identity_settings.hpp"
+#include "actors/config/node_settings.hpp"
+#include "actors/enrollment/secrets.hpp"
+#include "actors/gossip/auto_join.hpp"
+#include "actors/messages/auto_config_interfaces.hpp"
+#include "actors/node/auto_config_client.hpp"
+#include "actors/node/identity.hpp"
+#include "actors/offline/consul_folder.hpp"
+#include "actors/transport/link_tls.hpp"
+#include "http/cloud/throttle.hpp"
+#include "http/pki/agent_certificates.hpp"
+#include "http/pki/host_certificates.hpp"
+#include "protocol/base/prng.hpp"
+#include "storage/disk/posix_disk.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caf/scoped_actor.hpp>
+
+#include <filesystem>
+
+namespace praetor::actors {
+namespace {
+
+using identity_result = result<model::host_identity>;
+
+/// Saves the result of `create`, unless the directory has an identity.
+status create_identity(
+    const agent_config& config,
+    const std::function<identity_result(model::host_request)>& create) {
+  if (config.dev_mode || config.data_dir.empty())
+    return bad_input("an enrolled host needs a data_dir, and cannot use -dev");
+  if (load_host_identity(config.data_dir))
+    return {};
+  if (auto ok = model::check_host_name(config.node_name); !ok)
+    return ok;
+  if (auto ok = claim_data_dir(config.data_dir); !ok)
+    return ok;
+  auto lock = storage::directory_lock::take(config.data_dir);
+  if (!lock)
+    return lock.failure();
+  // Another process may have finished before this one got the lock.
+  if (auto saved = load_host_identity(config.data_dir);
+      saved || saved.failure().code != errc::not_found)
+    return saved ? status() : saved.failure();
+  auto credential = ensure_host_credential(config.data_dir);
+  if (!credential)
+    return credential.failure();
+  auto request = make_host_request(config, *credential);
+  request.node = config.node_name;
+  auto identity = create(std::move(request));
+  if (!identity)
+    return identity.failure();
+  if (auto settings = host_defaults(*identity, config.data_dir); !settings)
+    return settings.failure();
+  return save_host_identity(config.data_dir, *identity);
+}
+
+identity_result found_cluster(agent_config config, span certificate_ttl,
+                              model::host_request request) {
+  auto ca = http::make_agent_ca(wall_seconds());
+  if (!ca)
+    return ca.failure();
+  auto gossip_key = make_secret_bytes(32);
+  if (!gossip_key)
+    return gossip_key.failure();
+  request.role = model::host_role::server;
+  config.acl.enabled = true;
+  config.acl.default_policy = "deny";
+  model::host_identity identity;
+  identity.trust = make_cluster_trust(*ca, *gossip_key, certificate_ttl);
+  identity.host = make_host_record(request, config.datacenter);
+  identity.settings = encode_host_settings(config, identity.host);
+  identity.is_founding = true;
+  return identity;
+}
+
+bool is_join_rejection(const error& failure) {
+  return failure.code == errc::denied || failure.code == errc::conflict ||
+         failure.code == errc::bad_input;
+}
+
+struct join_attempts {
+  std::vector<std::string> addresses;
+  int default_port = 0;
+  remote_request request;
+  agent_events* events = nullptr;
+  caf::actor_system* system = nullptr;
+  io::carrier* carrier = nullptr;
+  http::cloud::lookup_throttle throttle;
+
+  // A failure of the connection is `errc::io`.
+  identity_result call(const std::string& address) const {
+    constexpr span timeout = std::chrono::seconds(30);
+    remote_reply reply;
+    const caf::scoped_actor self(*system);
+    self->request(carrier->reach(address, enrollment_server_name,
+                                 io::priority::control),
+                  timeout, at::call::value, request)
+        .receive([&](const remote_reply& received) { reply = received; },
+                 [&](const caf::error& cause) {
+                   reply.failure = fail(errc::io, system->render(cause));
+                 });
+    if (reply.failure.code != errc::ok)
+      return reply.failure;
+    return model::decode_host_identity(reply.body);
+  }
+
+  status pause(span duration) const {
+    auto event = events->wait(duration);
+    if (event == agent_event::interrupt || event == agent_event::terminate)
+      return fail(errc::conflict, "interrupted by a signal");
+    return {};
+  }
+
+  // Another cluster may have taken over an address, so a foreign server ends
+  // the attempts only if none of the token's cluster responds.
+  identity_result try_each_server() {
+    auto failure = fail(errc::io, "no server address was found");
+    std::string foreign;
+    for (const auto& address :
+         join_addresses(discover_join_addresses(addresses, "LAN", throttle),
+                        default_port)) {
+      auto identity = call(address);
+      if (identity || is_join_rejection(identity.failure()))
+        return identity;
+      const auto& cause = identity.failure();
+      log::warn("agent.enrollment: failed to join: addr={} error=\"{}\"",
+                address, cause.text);
+      if (cause.text.find(io::foreign_ca_text) != std::string::npos)
+        foreign = address;
+      if (failure.code == errc::io)
+        failure = cause;
+      if (auto ok = pause({}); !ok)
+        return ok.failure();
+    }
+    if (foreign.empty() || failure.code != errc::io)
+      return failure;
+    return fail(
+        errc::denied,
+        "the join token belongs to a different cluster: the server at " +
+            foreign +
+            " has a foreign CA, which does not match the hash in the "
+            "token. The token's secret was not sent");
+  }
+
+  identity_result retry(span timeout) {
+    constexpr span delay_max = std::chrono::seconds(5);
+    const auto start = std::chrono::steady_clock::now();
+    prng jitter(random_seed());
+    for (span delay = std::chrono::milliseconds(250);;
+         delay = std::min(delay * 2, delay_max)) {
+      auto identity = try_each_server();
+      if (identity || is_join_rejection(identity.failure()))
+        return identity;
+      if (timeout > span{} &&
+          std::chrono::steady_clock::now() - start > timeout)
+        return named("timed out", identity.failure());
+      auto percent = 50 + static_cast<int>(jitter.below(100));
+      if (auto ok = pause(delay * percent / 100); !ok)
+        return ok.failure();
+    }
+  }
+};
+
+identity_result request_identity(agent_config config,
+                                 const model::join_token& token,
+                                 agent_events& events, span timeout,
+                                 model::host_request request) {
+  auto csr = http::make_signing_request();
+  if (!csr)
+    return csr.failure();
+  auto node_id = find_node_id(config);
+  if (!node_id)
+    return node_id.failure();
+  request.signing_request = csr->request;
+  request.join_secret = token.secret;
+  request.role = token.role;
+  request.node_id = *node_id;
+  request.agent_token = agent_secret(first_tokens(config));
+  if (config.datacenter != agent_config().datacenter)
+    request.datacenter = config.datacenter;
+  auto tls = std::make_shared<io::link_tls>(config.domain);
+  if (auto ok = tls->trust_only(token.ca_pin, config.tls.rpc); !ok)
+    return ok.failure();
+  join_attempts attempts;
+  attempts.addresses = token.addresses;
+  std::ranges::copy(configured_servers(config),
+                    std::back_inserter(attempts.addresses));
+  attempts.default_port = config.ports.server;
+  attempts.request.body = encode_host_request(request);
+  attempts.events = &events;
+  config.server = false; // the carrier must not listen
+  identity_result identity(std::in_place);
+  auto ok = with_early_carrier(config, tls, [&](auto& system, auto& carrier) {
+    attempts.system = &system;
+    attempts.carrier = &carrier;
+    identity = attempts.retry(timeout);
+  });
+  if (!ok)
+    return ok.failure();
+  if (identity) {
+    identity->key = csr->key;
+    identity->token_addresses = token.addresses;
+    identity->is_founding = false;
+  }
+  return identity;
+}
+
+} // namespace
+
+status init_cluster(const agent_config& config, span certificate_ttl) {
+  if (auto ok = model::check_certificate_ttl(certificate_ttl); !ok)
+    return ok;
+  if (config.primary_datacenter != config.datacenter)
+    return bad_input("primary_datacenter: a secondary datacenter cannot use "
+                     "enrollment; configure it by hand");
+  return create_identity(config, [&](model::host_request request) {
+    return found_cluster(config, certificate_ttl, std::move(request));
+  });
+}
+
+status join_cluster(const agent_config& config, const model::join_token& token,
+                    agent_events& events, span timeout) {
+  if (config.server && token.role == model::host_role::client)
+    return fail(errc::denied, "a client token cannot enroll a server; create a "
+                              "token with -role=server");
+  std::error_code ignored;
+  if (config.bootstrap &&
+      !std::filesystem::exists(config.data_dir + "/raft", ignored))
+    return bad_input("bootstrap would create a second cluster; remove it");
+  return create_identity(config, [&](model::host_request request) {
+    return request_identity(config, token, events, timeout, std::move(request));
+  });
+}
+
+} // namespace praetor::actors
