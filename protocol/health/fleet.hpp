@@ -1,0 +1,65 @@
+#pragma once
+
+// A server's table of the latest report of each live member.
+
+#include "protocol/health/agent_report.hpp"
+
+#include <functional>
+#include <map>
+
+namespace praetor::health {
+
+struct problem_group {
+  agent_problem problem; // with the longest duration
+  std::vector<std::string> nodes;
+};
+
+struct fleet_summary {
+  std::vector<problem_group> groups;
+  std::uint64_t examined = 0;
+  // The members that were not examined:
+  std::vector<std::string> older;   // their release sends no reports
+  std::vector<std::string> pending; // their first report is not overdue yet
+  std::vector<std::string> silent;
+  bool is_filtered = false; // ACLs hide some members
+};
+
+class fleet_table {
+public:
+  /// Each member can use an equal share.
+  static constexpr std::size_t text_bytes_max = 32 << 20;
+  static constexpr std::size_t groups_max = 200;
+  static constexpr std::size_t groups_per_check_max = 20;
+
+  void add_member(const std::string& node, std::string node_id,
+                  bool sends_reports, instant now);
+  void remove_member(const std::string& node);
+  /// Rejects a report unless its name and ID are those of a member.
+  bool accept(agent_report report, instant now);
+
+  /// Grows with the pool, so that a server gets about 50 reports per second.
+  span interval() const;
+  /// Counts the members that are silent or report more than notes.
+  std::uint64_t count_troubled(instant now) const;
+  fleet_summary
+  summarize(instant now,
+            const std::function<bool(const std::string&)>& may_read) const;
+
+private:
+  struct entry {
+    std::string node_id;
+    bool sends_reports = false;
+    bool has_reported = false;
+    instant updated{};
+    span interval{}; // that the member was given
+    std::vector<agent_problem> problems;
+    std::size_t bytes = 0;
+  };
+
+  bool is_overdue(const entry& member, instant now) const;
+
+  std::map<std::string, entry> members_;
+  std::size_t bytes_ = 0;
+};
+
+} // namespace praetor::health
