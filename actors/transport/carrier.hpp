@@ -66,6 +66,10 @@ public:
   /// not connected. Must be called on the carrier's loop.
   virtual span round_trip(const std::string& address) { return {}; }
 
+  /// Why the connection to this address is down. Empty if it is up or unused.
+  /// Any thread.
+  virtual std::string last_failure(const std::string& address) { return {}; }
+
   /// Starts to listen and to connect.
   virtual void start() = 0;
   /// Closes all connections, and requests under way fail. To be called before

@@ -208,6 +208,7 @@ void link_core::drop_unheld() {
         held = held || handle->strong_refs > 1;
       if (!held && one.unheld) {
         told.erase(at->first.first);
+        failures.erase(at->first.first);
         gone.push_back(std::move(one));
         at = peers.erase(at);
         continue;
@@ -313,6 +314,10 @@ span link::round_trip(const std::string& address) {
   const std::scoped_lock lock(core_->mutex);
   auto found = core_->peers.find({address, priority::bulk});
   return found == core_->peers.end() ? span{} : found->second.to->round_trip();
+}
+
+std::string link::last_failure(const std::string& address) {
+  return core_->failures.find(address);
 }
 
 void link::start() {

@@ -398,6 +398,7 @@ void channel::on_up() {
   now_ = phase::up;
   back_off_ = {};
   core_->told.erase(address_);
+  core_->failures.erase(address_);
   if (behind_gateway_) {
     core_->working_gateways[behind_gateway_->datacenter] = gateway_;
     tried_gateways_ = {gateway_}; // another one is next if this one is lost
@@ -436,6 +437,7 @@ void channel::on_lost(const std::string& why) {
   now_ = phase::resting;
   lookup_.cancel();
   socket_ = nullptr;
+  core_->failures.set(address_, why);
   fail_all(box_.shut(), why);
   tell_failure(was_up ? "connection lost" : "failed to connect", why);
 }

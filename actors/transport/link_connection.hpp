@@ -9,6 +9,7 @@
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "actors/transport/link_tls.hpp"
+#include "actors/transport/peer_failures.hpp"
 #include "actors/transport/round_trip.hpp"
 
 #include <caf/mailbox_element.hpp>
@@ -150,6 +151,7 @@ public:
   std::size_t strangers = 0;               // of those
   std::map<std::string, std::string> told; // failures that were logged, by
                                            // address
+  peer_failures failures;
   link_counts counts;
   handshake_pool handshakes;
   gateway_routes gateways;

@@ -227,6 +227,9 @@ struct report_collection {
     report.responded_unix_ms = context->wall_ms();
     report.status = status;
     report.body = body;
+    if (auto cause = context->carrier->last_failure(report.address);
+        status == 0 && !cause.empty())
+      report.body += ": " + cause;
     if (--pending == 0)
       respond(http::render_server_reports(reports, query.shape, query.pretty));
   }

@@ -23,6 +23,19 @@ error no_servers() {
   return fail(errc::no_leader, "No known Consul servers"); // Consul's words
 }
 
+// Names the lowest address, so that all agents report the same text.
+error no_reachable_server(const server_client_state& state) {
+  std::string reason;
+  for (const auto& candidate : state.servers)
+    if (auto cause = state.carrier->last_failure(candidate.address);
+        !cause.empty()) {
+      cause = ": " + candidate.address + ": " + cause;
+      reason = reason.empty() ? cause : std::min(reason, cause);
+    }
+  return fail(errc::no_leader,
+              "rpc error making call: no server can be reached" + reason);
+}
+
 // Asks again a little later, whoever is first then.
 void hold(server_client_ptr self, const job_ptr& one, error why) {
   auto& state = self->state;
@@ -57,9 +70,7 @@ void on_lost_reply(server_client_ptr self, const job_ptr& one,
   if (!never_left && one->changes_nothing && one->losses++ < lost_questions_max)
     one->until = self->state.time->now() + self->state.leader_wait;
   if (never_left || one->changes_nothing)
-    return hold(self, one,
-                fail(errc::no_leader,
-                     "rpc error making call: no server can be reached"));
+    return hold(self, one, no_reachable_server(self->state));
   one->give_up(fail(errc::in_doubt,
                     "the connection to the server was lost during the "
                     "request; it may or may not have been applied"));
