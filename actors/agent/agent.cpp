@@ -5,6 +5,7 @@
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/agent/services.hpp"
 #include "http/records/mesh/mesh_checks.hpp"
@@ -15,6 +16,12 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind alias_check_job{
+    .name = "alias-check",
+    .problem = "An alias check cannot read its target",
+    .advice = "Register the check with a token that can read the target.",
+    .must_recur = true};
 
 using http::error_reply;
 
@@ -390,7 +397,8 @@ agent::settings settings_of(const agent_context& context) {
   chosen.keeps_files = static_cast<bool>(context.store);
   chosen.update_interval = context.config().checks_policy.update_interval;
   chosen.scripts = script_permit_of(context.config());
-  chosen.alias_reporter = context.published->jobs.reporter(*context.time);
+  chosen.alias_reporter =
+      context.published->jobs.reporter(*context.time, alias_check_job);
   return chosen;
 }
 

@@ -68,6 +68,7 @@ struct agent_state {
   std::set<std::string> blocked;
   std::size_t syncs_in_progress = 0;
   bool is_displaced = false; // another live host has this node in the catalog
+  std::string sync_error;    // the latest since the last anti-entropy run
   bool has_blocked_tag = false; // see `gossip::sync_blocked_tag`
 
   std::map<std::string, health_checker_actor> checkers; // by check ID

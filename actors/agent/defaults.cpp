@@ -3,6 +3,7 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/agent/mesh/authority.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "http/records/mesh/central_config.hpp"
 #include "http/records/mesh/decode_mesh_lists.hpp"
@@ -11,6 +12,13 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind proxy_defaults_job{
+    .name = "proxy-defaults",
+    .problem = "Failed to read the config entries for proxies",
+    .advice =
+        "Check that the agent token exists and can read the proxies' services.",
+    .must_recur = true};
 
 // A view of the entries that a client agent has fetched from a server.
 class fetched_entry_source final : public model::entry_source {
@@ -93,8 +101,9 @@ void query_config_entries(agent_ptr self) {
   auto& context = *state.context;
   auto& watch = state.defaults.watch;
   if (!watch)
-    watch.emplace("proxy-defaults", timing,
-                  context.published->jobs.reporter(*context.time));
+    watch.emplace(
+        "proxy-defaults", timing,
+        context.published->jobs.reporter(*context.time, proxy_defaults_job));
   if (!std::exchange(state.defaults.is_query_pending, true))
     call_api(self, {context.cluster},
              {.target = watch->target("/v1/config/"),

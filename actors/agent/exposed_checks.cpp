@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/messages/job_board.hpp"
 #include "http/json/read.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -11,6 +12,12 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind exposed_checks_job{
+    .name = "exposed-checks",
+    .problem = "No port is free to expose a check",
+    .advice = "Raise ports.expose_max_port and restart the agent.",
+    .grace = {}};
 
 constexpr std::string_view plain_http = "http://";
 
@@ -77,18 +84,22 @@ void expose_checks(agent_ptr self) {
   for (auto& [id, one] : before)
     taken.insert(one.path.listener_port);
   int next = ports.expose_min;
+  auto& jobs = state.context->published->jobs;
+  jobs.forget(exposed_checks_job);
   for (auto& [id, one] : wanted_checks(state)) {
     while (taken.contains(next))
       ++next;
     auto known = before.find(id);
     one.path.listener_port =
         known == before.end() ? next++ : known->second.path.listener_port;
-    if (one.path.listener_port <= ports.expose_max)
+    if (one.path.listener_port <= ports.expose_max) {
       now[id] = one;
-    else
-      log::warn("agent: failed to expose check: no free port in the range; "
-                "raise ports.expose_max_port: check={}",
-                id);
+      continue;
+    }
+    jobs.fail(exposed_checks_job, id);
+    log::warn("agent: failed to expose check: no free port in the range; "
+              "raise ports.expose_max_port: check={}",
+              id);
   }
   for (auto& [id, one] : now)
     if (auto old = before.extract(id); old.empty() || old.mapped() != one)

@@ -1,6 +1,8 @@
 #include "actors/agent/local_store.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/common_jobs.hpp"
+#include "actors/messages/job_board.hpp"
 #include "protocol/base/strings.hpp"
 #include "storage/disk/framed_file.hpp"
 
@@ -8,6 +10,12 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind state_files_job{
+    .name = "state-files",
+    .problem = "A saved service or check was lost at startup",
+    .advice = "Register it again, or delete the file and restart the agent.",
+    .grace = {}};
 
 constexpr std::uint32_t local_store_magic = 0x434c5250; // "PRLC"
 
@@ -46,6 +54,7 @@ result<T> read(storage::disk& disk, const std::string& directory,
 }
 
 std::string fault_of(const status& outcome) {
+  process_jobs().report(data_dir_job, outcome, "registrations");
   if (outcome)
     return {};
   auto& text = outcome.failure().text;
@@ -96,6 +105,10 @@ status local_files::load_each(const std::string& directory, Decode decode,
     if (one && local_file_name(id_of(*one)) != name)
       one = fail(errc::corrupt,
                  "the file name does not match the ID in the file");
+    if (!one)
+      process_jobs().fail(state_files_job,
+                          directory + "/" + name + ": " + one.failure().text,
+                          name);
     if (one)
       into.push_back(*std::move(one));
     else
@@ -126,12 +139,14 @@ result<model::kept_local> local_files::load() {
 }
 
 status local_files::save(const model::service_definition& what) {
+  process_jobs().succeed(state_files_job, local_file_name(id_of(what)));
   PRAETOR_ASSERT(!id_of(what).empty());
   return write(services_, local_file_name(id_of(what)),
                model::encode_local(what));
 }
 
 status local_files::save(const model::kept_check& what) {
+  process_jobs().succeed(state_files_job, local_file_name(id_of(what)));
   PRAETOR_ASSERT(!id_of(what).empty());
   return write(checks_, local_file_name(id_of(what)),
                model::encode_local(what));

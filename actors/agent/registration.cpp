@@ -5,9 +5,18 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "http/records/mesh/proxies.hpp"
 
 namespace praetor::actors {
+
+constexpr job_kind definitions_job{
+    .name = "definitions",
+    .problem = "Failed to register the configured services and checks",
+    .advice = "Correct the definition, and reload the agent (systemctl reload "
+              "praetor, or SIGHUP).",
+    .level = health::severity::error,
+    .grace = {}};
 
 std::vector<std::string> apply_reloaded_config(agent_ptr self) {
   auto& context = *self->state.context;
@@ -35,6 +44,7 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   status taken =
       services ? state.core.set_definitions(*std::move(services), wanted.checks)
                : services.failure();
+  state.context->published->jobs.report(definitions_job, taken);
   if (!taken)
     log::error(
         "agent: failed to register the configured services and checks: {}",

@@ -3,6 +3,7 @@
 
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/submit.hpp"
@@ -35,10 +36,26 @@ void note_blocked(agent_state& state, const model::command& command,
             what);
 }
 
+void report_sync_state(const agent_state& state) {
+  auto& jobs = state.context->published->jobs;
+  if (!state.sync_error.empty())
+    jobs.fail(anti_entropy_job, state.sync_error);
+  else if (!state.blocked.empty())
+    jobs.fail(anti_entropy_job, "blocked by ACLs: " + *state.blocked.begin());
+  else if (state.syncs_in_progress == 0)
+    jobs.succeed(anti_entropy_job);
+}
+
+void note_sync_error(agent_state& state, std::string cause) {
+  state.sync_error = std::move(cause);
+  report_sync_state(state);
+}
+
 // An anti-entropy run retries all blocked records. The tag stays until it has
 // ended, so that each run does not cause two broadcasts.
 void update_blocked_tag(agent_ptr self) {
   auto& state = self->state;
+  report_sync_state(state);
   bool is_blocked = !state.blocked.empty();
   if (is_blocked == state.has_blocked_tag ||
       (!is_blocked && state.syncs_in_progress > 0))
@@ -58,19 +75,22 @@ void send(agent_ptr self, const model::command& command, std::string what,
   if (write)
     write->credentials = std::make_shared<const agent_credentials>(
         agent_credentials{token, context.agent_token()});
-  outcome_handler on_outcome = [what, done](const model::outcome& outcome) {
+  outcome_handler on_outcome = [=](const model::outcome& outcome) {
     bool is_denied = outcome.failure.code == errc::denied;
-    if (outcome.failure.code == errc::ok)
+    if (outcome.failure.code == errc::ok) {
       log::info("agent: Synced {}", what);
-    else if (!is_denied)
+    } else if (!is_denied) {
       log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
+      note_sync_error(self->state, what + ": " + outcome.failure.text);
+    }
     done(is_denied);
   };
   if (context.config().server && context.config().connect.enabled)
     on_outcome = after_virtual_ips(self, context.cluster, *context.published,
                                    command, std::move(on_outcome));
   submit(self, context.cluster, std::move(write), std::move(on_outcome),
-         [what, done](caf::error&) {
+         [=](caf::error&) {
+           note_sync_error(self->state, what + ": no server responded");
            log::warn("agent: Syncing {} failed: no server responded", what);
            done(false);
          });
@@ -124,6 +144,7 @@ bool yields_to_namesake(agent_ptr self, const storage::catalog_table& catalog) {
                               owner->address != state.node.address);
   if (!state.is_displaced)
     return false;
+  note_sync_error(state, "the node name is in use at " + owner->address);
   if (!was_displaced)
     log::error("agent.anti_entropy: failed to sync: node name \"{}\" is in use "
                "at {}. {}",
@@ -141,6 +162,7 @@ void repair(agent_ptr self) {
   if (yields_to_namesake(self, newest->catalog))
     return;
   state.blocked.clear();
+  state.sync_error.clear();
   state.core.on_catalog(
       storage::repairs_of(state.local, state.node, newest->catalog),
       context.time->now());
@@ -241,13 +263,18 @@ void compare(agent_ptr self) {
     log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
     if (why.code == errc::denied)
       self->state.blocked = {"node info"};
+    else
+      self->state.sync_error = why.text;
     update_blocked_tag(self);
   };
   auto& state = self->state;
   if (state.context->published->gossip.enforces_agent_tokens())
     state.core.expect_access_control();
+  state.context->published->jobs.expect_report(anti_entropy_job,
+                                               2 * agent::sync_interval);
   request(self, state.context->cluster, at::sync::value, state.local.node)
-      .then(done, [](caf::error&) {
+      .then(done, [self](caf::error&) {
+        note_sync_error(self->state, "no server responded");
         log::warn("agent.anti_entropy: failed to read the catalog: no server "
                   "responded");
       });

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/sender.hpp"
+#include "actors/messages/job_board.hpp"
 #include "http/client/client.hpp"
 #include "http/json/format.hpp"
 #include "http/record_path.hpp"
@@ -9,6 +10,22 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind watch_query_job{
+    .name = "watch",
+    .problem = "The query of a watch fails",
+    .advice = "Correct the watch or its token, and reload the agent (systemctl "
+              "reload praetor, or SIGHUP).",
+    .grace = std::chrono::seconds(4),
+    .must_recur = true};
+constexpr job_kind watch_handler_job{
+    .name = "watch-handler",
+    .problem = "A watch handler has failed",
+    .advice = "Repair the handler. It runs again at the next change or agent "
+              "restart. Its output is logged at the debug level.",
+    .grace = {}};
+// The watch sees no changes while its handler runs.
+constexpr span watch_handler_patience = std::chrono::minutes(1);
 
 constexpr watch_timing configured_watch_timing{.poll_interval = watch_retry,
                                                .retry = watch_retry,
@@ -64,6 +81,8 @@ void on_watch_response(watch_runner_ptr self,
   if (state.data == text)
     return ask_after(self, pause);
   state.data = std::move(text);
+  state.parts->jobs->expect_report(watch_handler_job, watch_handler_patience,
+                                   std::to_string(self->id()));
   state.handler = state.parts->start_handler(
       state.parts->watch,
       {hash.empty() ? std::to_string(response.index) : hash, *state.data},
@@ -90,10 +109,17 @@ void on_handled(watch_runner_ptr self, const std::string& status,
   // The URL and the arguments may have secrets.
   auto shown = watch.callee ? http::debug::url_origin(watch.callee->path)
                             : watch.args.front();
-  if (status != model::check_status::passing)
+  auto& jobs = *self->state.parts->jobs;
+  auto instance = std::to_string(self->id());
+  if (status == model::check_status::passing) {
+    jobs.succeed(watch_handler_job, instance);
+  } else {
+    jobs.fail(watch_handler_job, shown + " (type " + watch.what.type + ")",
+              instance);
     log::error(
         "agent: Failed to run watch handler: watch_handler=\"{}\" type={}",
         shown, watch.what.type);
+  }
   log::debug("agent: watch handler output: watch_handler=\"{}\" "
              "output=\"{}\"",
              shown, watch.callee ? after_url(output) : output);
@@ -104,6 +130,7 @@ void stop(watch_runner_ptr self) {
   auto& state = self->state;
   state.parts->time->cancel(state.timer);
   state.handler.cancel();
+  state.parts->jobs->succeed(watch_handler_job, std::to_string(self->id()));
   self->quit();
 }
 
@@ -114,7 +141,7 @@ watch_runner(watch_runner_ptr self, std::shared_ptr<watch_runner_parts> parts) {
   auto& type = parts->watch.what.type;
   self->state.query.emplace(
       "watch-" + type, configured_watch_timing,
-      parts->jobs->reporter(*parts->time,
+      parts->jobs->reporter(*parts->time, watch_query_job,
                             std::bind_front(log_watch_failure, type)));
   self->state.parts = std::move(parts);
   self->send(self, at::tick::value);

@@ -1,6 +1,7 @@
 #include "actors/backup/backup_keeper.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -10,6 +11,15 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind backup_job{
+    .name = "backups",
+    .problem = "The latest backup failed",
+    .advice = "Check the backup directory (the setting snapshot.path).",
+    .level = health::severity::error,
+    .grace = {},
+    .is_leader_only = true};
+constexpr span backup_patience = std::chrono::minutes(15);
 
 void publish(backup_keeper_state& state) {
   state.report.makes_backups = state.leads;
@@ -27,6 +37,7 @@ void fail_backup(backup_keeper_ptr self, const std::string& why) {
   if (!state.leads)
     return;
   log::error("agent.snapshot: failed to create a backup: {}", why);
+  state.readers->jobs.fail(backup_job, why);
   state.report.failure = why;
   state.report.failed_at = state.wall();
   publish(state);
@@ -43,6 +54,7 @@ void finish(backup_keeper_ptr self, const backup_outcome& done) {
   std::optional<wall_ns> made;
   state.report.last = done.newest;
   state.report.failure.clear();
+  state.readers->jobs.succeed(backup_job);
   if (done.newest) {
     made = done.newest->made;
     state.report.last_file = state.folder + "/" + backup_name(*made);
@@ -80,6 +92,7 @@ void tick(backup_keeper_ptr self, std::uint64_t timer) {
   if (!state.leads || state.is_busy || timer != state.timers)
     return;
   state.is_busy = true;
+  state.readers->jobs.expect_report(backup_job, backup_patience);
   ask(self, request(self, state.cluster, at::read::value, read_mode::quorum),
       archive);
 }
@@ -94,6 +107,7 @@ void lead(backup_keeper_ptr self, bool leads) {
   if (!leads || state.is_busy)
     return;
   state.is_busy = true;
+  state.readers->jobs.expect_report(backup_job, backup_patience);
   ask(self, request(self, state.writer, at::read::value), finish);
 }
 

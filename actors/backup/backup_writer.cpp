@@ -2,9 +2,17 @@
 
 #include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind backup_retention_job{
+    .name = "backup-retention",
+    .problem = "Failed to remove old backups",
+    .advice = "Check the permissions of snapshot.path and its files.",
+    .grace = {},
+    .is_leader_only = true};
 
 backup_outcome look(const backup_folder& in) {
   auto found = storage::find_backup(*in.disk, in.path);
@@ -54,6 +62,7 @@ backup_outcome save(const backup_folder& in, const backup_request& asked) {
             in.path, backup_name(made->made), encoder.facts().index,
             made->bytes);
   auto removed = storage::remove_old_backups(*in.disk, in.path, in.retain);
+  process_jobs().report(backup_retention_job, removed);
   if (!removed)
     log::warn("agent.snapshot: failed to remove old backups: {}",
               removed.failure().text);

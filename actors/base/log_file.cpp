@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -107,9 +108,20 @@ status log_file::reopen(std::int64_t now) {
   return {};
 }
 
+namespace {
+std::atomic<int> log_file_errno{0};
+} // namespace
+
+status last_log_file_write() {
+  if (const int number = log_file_errno; number != 0)
+    return fail(errc::io, std::strerror(number));
+  return {};
+}
+
 void log_file::write(std::string_view line, std::int64_t now) {
   rotate_if_due(now);
-  put(line); // a full disk: the line is on standard output as well
+  // After a failure, the line is still on standard output.
+  log_file_errno = put(line) == line.size() ? 0 : errno;
 }
 
 status log_file::append(std::string_view line, std::int64_t now) {

@@ -65,4 +65,7 @@ private:
   std::int64_t begun_ = 0; // when the file was made
 };
 
+/// The outcome of the latest `log_file::write` of this process.
+status last_log_file_write();
+
 } // namespace praetor::actors

@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/gossip/prober.hpp"
+#include "actors/messages/job_board.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/cloud/throttle.hpp"
 
@@ -10,6 +11,13 @@
 #include <random>
 
 namespace praetor::actors {
+
+constexpr job_kind cloud_discovery_job{
+    .name = "auto-join",
+    .problem = "Cloud auto-join failed",
+    .advice =
+        "Check the provider's settings in retry_join, and its credentials.",
+    .expiry = std::chrono::minutes(2)};
 
 auto_join::address_list
 discover_join_addresses(const auto_join::address_list& entries,
@@ -19,15 +27,20 @@ discover_join_addresses(const auto_join::address_list& entries,
     return entries;
   auto_join::address_list addresses;
   auto_join::address_list discovered;
+  status outcome;
   for (auto& entry : entries) {
-    if (!http::cloud::is_auto_join(entry))
+    if (!http::cloud::is_auto_join(entry)) {
       addresses.push_back(entry);
-    else if (auto found = throttle.discover(entry, http::client::system_io()))
+    } else if (auto found =
+                   throttle.discover(entry, http::client::system_io())) {
       discovered.insert(discovered.end(), found->begin(), found->end());
-    else
+    } else {
+      outcome = found.failure();
       log::error("agent: failed to discover servers: cluster={}: {}", pool,
                  found.failure().text);
+    }
   }
+  process_jobs().report(cloud_discovery_job, outcome, pool);
   log::info("agent: Discovered servers: cluster={} count={}", pool,
             discovered.size());
   // A tag may match more instances than one attempt can join.

@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
@@ -11,6 +12,17 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind foreign_server_job{
+    .name = "foreign-server",
+    .problem =
+        "A server of another cluster has joined the gossip pool, as seen",
+    .advice = "Stop that server, and correct its retry_join and bootstrap "
+              "settings. Both clusters still have their own data.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = std::chrono::seconds(15),
+    .is_leader_only = true};
 
 // Servers of earlier releases know no members until a leader finds them. One
 // that leads another cluster does so within less time.
@@ -67,6 +79,7 @@ raft::origin origin_of(const server_claim& claim,
 void report(member_reconciler_ptr self, const raft::seen_server& one) {
   auto& state = self->state;
   auto& claim = state.claims.at(one.id);
+  state.readers->jobs.fail(foreign_server_job, one.name, one.name);
   if (state.time->now() < claim.report_due)
     return;
   claim.report_due = state.time->now() + stranger_report_interval;

@@ -6,6 +6,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
@@ -116,6 +117,9 @@ void propose(member_reconciler_ptr self, const model::command& command,
           self->state.dirty.insert(about);
         if (done.failure.code == errc::ok)
           return;
+        self->state.readers->jobs.fail(
+            leader_write_job, "member " + about + ": " + done.failure.text,
+            "members");
         log::error("agent.server: failed to reconcile member: "
                    "member={} error=\"{}\"",
                    about, done.failure.text);
@@ -227,6 +231,8 @@ void change(member_reconciler_ptr self, const raft::membership_change& wanted) {
     self->state.changing = false;
     if (why.code == errc::ok)
       return;
+    self->state.readers->jobs.fail(leader_write_job, "autopilot: " + why.text,
+                                   "autopilot");
     log::warn("agent.server.autopilot: failed to change the Raft "
               "configuration: {}: id={} error=\"{}\"",
               raft::to_text(wanted.kind), wanted.who, why.text);

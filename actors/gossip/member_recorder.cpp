@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "storage/disk/framed_file.hpp"
 
 namespace praetor::actors {
@@ -17,7 +18,9 @@ void write(member_recorder_ptr self) {
     // Gossip accepts the port 0 from other members; the file does not.
     if (one.port != 0 && now.others.size() < model::known_members_max)
       now.others.push_back(one);
-  if (auto ok = state.file->save(now); !ok)
+  auto ok = state.file->save(now);
+  process_jobs().report(data_dir_job, ok, "members");
+  if (!ok)
     log::warn("agent: failed to save the member list: {}", ok.failure().text);
 }
 

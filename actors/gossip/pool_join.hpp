@@ -6,6 +6,7 @@
 #include "actors/base/clock.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/auto_join.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/gossip/duplicates.hpp"
@@ -49,6 +50,17 @@ inline bool may_join_later(const gossip_joined& attempt) {
     return gossip::is_name_in_use(failure) ||
            failure.ends_with(gossip::peer_is_consul);
   });
+}
+
+inline void report_join(const gossip_joined& attempt, const std::string& pool) {
+  if (attempt.reached > 0)
+    return process_jobs().succeed(retry_join_job, pool);
+  process_jobs().fail(retry_join_job,
+                      pool + ": " +
+                          (attempt.failures.empty()
+                               ? "no address was discovered"
+                               : std::ranges::min(attempt.failures)),
+                      pool);
 }
 
 /// Makes one attempt to join `at_start`; the node stops if it fails for good.
@@ -102,6 +114,7 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
         .then(
             [=, &wanted](const gossip_joined& done) {
               wanted.is_joining = done.reached == 0;
+              report_join(done, pool);
               if (done.reached > 0)
                 return log::info("agent: Join completed. Synced with initial "
                                  "agents: cluster={} num_agents={}",

@@ -4,6 +4,7 @@
 #include "storage/state/migration/record.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
 
 #include <utility>
@@ -47,11 +48,12 @@ void propose(acl_housekeeper_ptr self, model::acl_change what) {
       admit(std::move(what), command_origin::server, *self->state.readers),
       [=](const model::outcome& done) {
         self->state.proposes = false;
-        if (done.failure.code != errc::ok)
-          return log::warn(
-              "agent.server.acl: failed to apply an ACL change: {}",
-              done.failure.text);
-        look(self);
+        if (done.failure.code == errc::ok)
+          return look(self);
+        self->state.readers->jobs.fail(leader_write_job,
+                                       "ACLs: " + done.failure.text, "acl");
+        log::warn("agent.server.acl: failed to apply an ACL change: {}",
+                  done.failure.text);
       },
       [=](caf::error&) { self->state.proposes = false; });
 }

@@ -1,6 +1,7 @@
 #include "actors/leader/time_limits.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
 
 #include <algorithm>
@@ -81,6 +82,8 @@ void on_refused(session_expirer_ptr self) {
   state.is_ending = false;
   if (!state.leads)
     return;
+  state.readers->jobs.fail(leader_write_job, "keys and sessions do not expire",
+                           "expiry");
   log::warn("agent.sessions: failed to commit the expiry of keys or sessions");
   auto newest = state.readers->state.newest();
   state.next_end = first_end(*newest); // so that nothing brings it forward

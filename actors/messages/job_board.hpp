@@ -29,6 +29,9 @@ struct job_kind {
   /// for jobs that may never run again.
   span expiry{};
   bool is_leader_only = false; // forgotten when this node is not the leader
+  /// If set, an attempt must fail again after `grace`. This is for jobs that do
+  /// not retry promptly, whose single failures are harmless.
+  bool must_recur = false;
 };
 
 struct job_record {
@@ -40,6 +43,11 @@ struct job_record {
   instant last_failure{};
   std::optional<instant> deadline; // of the next report
   std::string last_error;
+
+  bool is_problem(instant now) const {
+    auto until = kind.must_recur ? last_failure : now;
+    return failing_since && until - *failing_since >= kind.grace;
+  }
 };
 
 /// Logs a failure, unless the previous attempt had the same error.

@@ -1,11 +1,21 @@
 #include "actors/metrics/sender.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 
 #include <sys/utsname.h>
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind metrics_sink_job{
+    .name = "metrics-sink",
+    .problem = "Failed to send metrics",
+    .advice = "Start the collector, or correct its address in the telemetry "
+              "block and restart the agent.",
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::seconds(15),
+    .must_recur = true};
 
 using form = metrics_sink::form;
 
@@ -27,9 +37,13 @@ void send(metrics_sender_ptr self, std::size_t number,
     if (!ok && !state.is_failing[number])
       log::warn("agent: failed to send metrics: {}", ok.failure().text);
     state.is_failing[number] = !ok;
-    if (!ok)
-      return; // the other packets are not worth another wait
+    // With UDP, only every other packet to a closed port fails. A success
+    // therefore does not end the failure; its expiry does.
+    if (!ok) // the other packets are not worth another wait
+      return process_jobs().fail(metrics_sink_job, ok.failure().text,
+                                 std::to_string(number));
   }
+  process_jobs().succeed(metrics_sink_job);
 }
 
 void on_tick(metrics_sender_ptr self) {

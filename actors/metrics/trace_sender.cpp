@@ -2,12 +2,20 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/sender.hpp"
+#include "actors/messages/job_board.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <charconv>
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind trace_export_job{
+    .name = "trace-export",
+    .problem = "Failed to export traces",
+    .advice =
+        "Start the collector, or correct its address and restart the agent.",
+    .expiry = std::chrono::minutes(5)};
 
 constexpr const char* traces_path = "/v1/traces";
 
@@ -31,6 +39,7 @@ void send_next(trace_sender_ptr self) {
 
 // One line for each time that it begins, not for each request.
 void note_failure(trace_sender_ptr self, const std::string& why) {
+  process_jobs().fail(trace_export_job, why);
   if (!std::exchange(self->state.is_failing, true))
     log::warn("agent: failed to export traces: {}", why);
 }
@@ -64,6 +73,8 @@ void on_answer(trace_sender_ptr self, const std::string& status_text,
                   status);
   if (status >= 200 && status < 300) {
     auto receipt = http::read_receipt(output);
+    if (receipt.refused == 0)
+      process_jobs().succeed(trace_export_job);
     if (receipt.refused > 0)
       note_failure(self, "the collector rejected some spans: " + receipt.why);
     else if (std::exchange(state.is_failing, false))

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
+#include "actors/messages/job_board.hpp"
 #include "dns/recursion.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -10,6 +11,14 @@
 
 namespace praetor::actors::io {
 namespace {
+
+constexpr job_kind recursor_job{
+    .name = "dns-recursors",
+    .problem = "Failed to forward DNS queries",
+    .advice = "Check that the recursors are reachable, or correct the setting "
+              "and reload the agent (systemctl reload praetor, or SIGHUP).",
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::minutes(1)};
 
 // A query starts a new lookup of a recursor's name after this time.
 constexpr span recursor_name_ttl = std::chrono::seconds(30);
@@ -34,6 +43,7 @@ bool read_recursor_name(const std::string& text, std::string& host, int& port) {
 void dns_upstream::set(const std::vector<std::string>& recursors,
                        span timeout) {
   PRAETOR_ASSERT(loop_.on_thread());
+  process_jobs().forget(recursor_job);
   auto previous = std::exchange(configured_, {});
   for (auto& text : recursors) {
     recursor entry;
@@ -79,6 +89,11 @@ void dns_upstream::on_lookup(recursor& entry,
                "error=\"{}\"",
                entry.text, found.failure);
   entry.is_failing = has_failed;
+  if (has_failed)
+    process_jobs().fail(recursor_job, entry.text + ": " + found.failure,
+                        entry.text);
+  else
+    process_jobs().succeed(recursor_job, entry.text);
   entry.next_lookup =
       loop_.now() + (has_failed ? recursor_name_retry : recursor_name_ttl);
   if (has_failed)
@@ -114,8 +129,12 @@ void dns_upstream::ask(std::string packet, dns::transport via,
   options.via = via;
   if (via == dns::transport::udp)
     options.reply_bytes_max = dns::udp_reply_size_max(packet);
-  auto finish = [&on = loop_, done = std::move(done)](std::string reply,
-                                                      const std::string&) {
+  auto finish = [&on = loop_, done = std::move(done)](
+                    std::string reply, const std::string& cause) {
+    if (reply.empty())
+      process_jobs().fail(recursor_job, "no recursor responded: " + cause);
+    else
+      process_jobs().succeed(recursor_job);
     done(std::move(reply));
     on.drain();
   };

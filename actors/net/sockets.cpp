@@ -3,6 +3,7 @@
 #include "actors/base/descriptors.hpp"
 #include "actors/base/lab_machine.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/turn.hpp"
 
 #include <arpa/inet.h>
@@ -17,6 +18,15 @@
 namespace praetor::actors::io {
 namespace {
 
+constexpr job_kind accept_job{
+    .name = "listeners",
+    .problem = "Failed to accept connections",
+    .advice =
+        "Raise LimitNOFILE, or look for clients that leave connections open.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = std::chrono::seconds(15)};
+
 // Connections accepted in one turn at most, so that a flood of new ones does
 // not starve those that are open.
 constexpr int accepts_per_turn_max = 32;
@@ -26,6 +36,7 @@ constexpr std::uint64_t accept_rest_ms = 100;
 
 // Clients notice nothing but that they wait, so the log has to say it.
 void tell_shortage(int number, std::uint64_t now_ms) {
+  process_jobs().fail(accept_job, std::strerror(number));
   static once_a_minute gate;
   if (gate.passes(now_ms))
     log::error("agent: failed to accept a connection, new clients must wait: "

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "protocol/base/duration.hpp"
@@ -51,6 +52,8 @@ void record_last_seen(const agent_config& config) {
       config.server_rejoin_age_max == span{}
           ? disk.remove(config.data_dir + "/" + last_seen_file)
           : storage::replace_file(disk, config.data_dir, last_seen_file, json);
+  if (updated || updated.failure().code != errc::not_found)
+    process_jobs().report(data_dir_job, updated, last_seen_file);
   if (!updated && updated.failure().code != errc::not_found)
     log::warn("agent: failed to update {}: {}", last_seen_file,
               updated.failure().text);

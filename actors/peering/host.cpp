@@ -1,6 +1,7 @@
 #include "actors/peering/host.hpp"
 
 #include "actors/base/wall_clock.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/peering/tls.hpp"
 #include "http/ca/providers.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -9,6 +10,16 @@
 #include <unistd.h>
 
 namespace praetor::actors {
+
+constexpr job_kind peering_listener_job{
+    .name = "peering-listener",
+    .problem = "Failed to accept peers",
+    .advice =
+        "Check that the peering port is free, and that the Connect CA works.",
+    .level = health::severity::error,
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::seconds(30),
+    .must_recur = true};
 
 bool peering_host::is_listening() const {
   return config_.ports.grpc_tls > 0 || !listeners_.empty();
@@ -162,7 +173,9 @@ void peering_host::refresh() {
       lacks_port |= !stored->peering->is_dialer();
   if (lacks_port && loop_.now() >= next_listen_) {
     next_listen_ = loop_.now() + peering_retry_delay;
-    if (auto opened = listen(); !opened)
+    auto opened = listen();
+    process_jobs().report(peering_listener_job, opened, "port");
+    if (!opened)
       log::error("agent.server.peering: {}", opened.failure().text);
   }
   renew_certificate();
@@ -195,6 +208,7 @@ void peering_host::renew_certificate() {
       [this, now](const result<http::issued_leaf>& leaf) {
         next_renewal_ = loop_.now() + peering_retry_delay;
         auto tls = leaf ? io::make_peering_server(*leaf) : leaf.failure();
+        process_jobs().report(peering_listener_job, tls, "certificate");
         if (!tls)
           return log::error("agent.server.peering: failed to issue the server "
                             "certificate: {}",

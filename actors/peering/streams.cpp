@@ -1,6 +1,7 @@
 // Moves data between the replicated state and the streams of the peerings.
 
 #include "actors/base/wall_clock.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/peering/manager.hpp"
 #include "http/pki/certificates.hpp"
 #include "http/records/definitions/later_records.hpp"
@@ -8,6 +9,25 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind peering_export_job{
+    .name = "peering-export",
+    .problem = "Failed to export an instance to a peer",
+    .advice = "Correct the registration of that instance.",
+    .grace = {},
+    .expiry = std::chrono::minutes(5),
+    .is_leader_only = true};
+
+// The stream reconnects after each failure, so it may look healthy.
+constexpr job_kind peering_import_job{
+    .name = "peering-import",
+    .problem = "Failed to import from a peer",
+    .advice = "Correct or stop exporting that record in the peer.",
+    .level = health::severity::error,
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::seconds(45),
+    .is_leader_only = true,
+    .must_recur = true};
 
 // Flow control keeps a correct peer far below this.
 constexpr std::size_t peer_unread_bytes_max = 2 * model::imported_bytes_max;
@@ -58,11 +78,15 @@ void peering_manager::send_exports(peer& remote) {
   auto stored = storage::find_peer(*state, remote.name);
   if (!stored || stored->peering->secrets.active != link->secret)
     return;
-  for (auto& skipped : link->tracker.update(
-           *state, *stored->peering, config_.datacenter, link->stream->exports))
+  for (auto& skipped :
+       link->tracker.update(*state, *stored->peering, config_.datacenter,
+                            link->stream->exports)) {
+    process_jobs().fail(peering_export_job, remote.name + ": " + skipped.text,
+                        remote.name);
     log::warn("agent.server.peering: failed to export an instance: "
               "peer_name={} error=\"{}\"",
               remote.name, skipped.text);
+  }
   auto bytes = link->stream->take_output(io_.now());
   if (bytes.empty())
     return;
@@ -77,10 +101,13 @@ void peering_manager::store_import(peer& remote,
   auto* batch = link && link->stream ? link->stream->next_import() : nullptr;
   if (!batch)
     return;
-  auto done = [this, id = remote.link](const status& written) {
-    if (!written)
-      return close_with(
-          id, peering::goodbye{"failed to import: " + written.failure().text});
+  auto done = [this, id = remote.link,
+               name = remote.name](const status& written) {
+    if (!written) {
+      const auto& cause = written.failure().text;
+      process_jobs().fail(peering_import_job, name + ": " + cause, name);
+      return close_with(id, peering::goodbye{"failed to import: " + cause});
+    }
     if (auto* same = find(id); same && same->stream)
       same->stream->on_imported();
   };

@@ -1,13 +1,29 @@
 #include "actors/proxies/feeds.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 
 namespace praetor::actors {
 namespace {
 
+constexpr job_kind proxy_query_job{
+    .name = "proxy-queries",
+    .problem = "Proxies run on outdated data",
+    .advice =
+        "Check the servers, and the datacenter or CA that the error names.",
+    .expiry = std::chrono::seconds(45),
+    .must_recur = true};
+
+// Any client can cause a denial or a bad request, so those do not count.
+void report_feed(const std::string& query, const http::api_response& response) {
+  if (response.status == 0 || response.status == 429 || response.status >= 500)
+    process_jobs().fail(proxy_query_job, response.body, query);
+  else
+    process_jobs().succeed(proxy_query_job, query);
+}
+
 using feed = proxy_feeds_state::feed;
 
-// Feeds are not on the job board, because any client can make one fail.
 feed make_feed(proxy_feeds_ptr self, const std::string& token,
                const std::string& question) {
   auto log_failure = [self](const job_status& job) {
@@ -56,6 +72,7 @@ void begin_check(proxy_feeds_ptr self, const feed_wishes& wishes) {
 
 void on_feed_response(proxy_feeds_ptr self, feed& source,
                       const http::api_response& response) {
+  report_feed(source.follows.question(), response);
   auto next = source.follows.take(response);
   if (auto& newest = source.follows.newest()) {
     for (auto& [who, call] : next.news ? source.readers : source.newcomers)

@@ -3,11 +3,20 @@
 // follower's.
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind snapshot_install_job{
+    .name = "snapshot-install",
+    .problem = "Failed to install the leader's Raft snapshot",
+    .advice = "Check the free space and the permissions of data_dir.",
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::minutes(2),
+    .must_recur = true};
 
 // A server that keeps nothing, so that no snapshot is ever due, and that leads
 // nobody.
@@ -309,12 +318,15 @@ void take_snapshot(raft_peer_ptr self, raft::output& out) {
                                                 began);
             log::info("agent.raft: installed the leader's snapshot: index={}",
                       mark.last.index.value);
+            self->state.readers->jobs.succeed(snapshot_install_job);
             load(self, mark, found);
           },
           [=](caf::error& why) {
             log::error(
                 "agent.raft: failed to install the leader's snapshot: {}",
                 self->system().render(why));
+            self->state.readers->jobs.fail(snapshot_install_job,
+                                           self->system().render(why));
             self->state.core->snapshot_refused();
             perform(self);
           });

@@ -6,9 +6,16 @@
 #include "actors/raft/snapshot_writer.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind history_files_job{
+    .name = "history",
+    .problem = "Failed to write the change history",
+    .advice = "Check the free space and the permissions of data_dir.",
+    .grace = {}};
 
 caf::error snapshot_failure(const error& why) {
   return caf::make_error(caf::sec::runtime_error, why.text);
@@ -43,6 +50,7 @@ void remove_unused_history(snapshot_writer_state& state) {
 }
 
 void note_history_failure(snapshot_writer_state& state, const error& failure) {
+  process_jobs().fail(history_files_job, failure.text);
   if (!std::exchange(state.is_history_failing, true))
     log::warn("agent.history: failed to write a history file; the changes "
               "stay in memory: {}",
@@ -54,6 +62,7 @@ bool store_history(snapshot_writer_state& state, const storage::state& newest) {
   if (!state.files->history)
     return false;
   auto is_complete = state.files->history->store_blocks(newest.journal);
+  process_jobs().report(history_files_job, is_complete);
   if (!is_complete)
     note_history_failure(state, is_complete.failure());
   else if (std::exchange(state.is_history_failing, false))

@@ -8,6 +8,7 @@
 #include "actors/raft/state_applier.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "storage/state/history/remember.hpp"
@@ -17,6 +18,15 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind log_decoding_job{
+    .name = "raft-apply",
+    .problem = "A Raft log entry was skipped",
+    .advice =
+        "Check that this server does not run an older release than the others.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = std::chrono::minutes(60)};
 
 using apply_job = state_applier_state::job;
 
@@ -202,6 +212,7 @@ bool step(state_applier_ptr self, apply_job& current,
     log::error(
         "agent.store: failed to decode Raft log entry {}, skipping it: {}",
         entry.index.value, command.failure().text);
+    process_jobs().fail(log_decoding_job, command.failure().text);
     model::outcome refused;
     refused.index = entry.index.value;
     refused.failure = command.failure();

@@ -1,6 +1,7 @@
 #include "actors/raft/ttl_clock_file.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "protocol/base/bytes.hpp"
 
 #include <fcntl.h>
@@ -97,6 +98,8 @@ void ttl_clock_file::save(const raft::ttl_clock& clock, instant now,
   if (int failure = overwrite_record(path_, bytes)) {
     log::warn("agent.sessions: failed to write {}: {}", path_,
               std::strerror(failure));
+    process_jobs().fail(data_dir_job, path_ + ": " + std::strerror(failure),
+                        "ttl-clock");
     ::unlink(path_.c_str()); // its offsets are outdated
   }
 }

@@ -1,6 +1,7 @@
 #include "actors/transport/link.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/turn.hpp"
 #include "actors/transport/link_channel.hpp"
 #include "protocol/health/wording.hpp"
@@ -13,6 +14,15 @@
 
 namespace praetor::actors::io {
 namespace {
+
+constexpr job_kind rpc_limit_job{
+    .name = "rpc-connections",
+    .problem = "RPC connections are rejected",
+    .advice = "Raise limits.rpc_max_conns_per_client, and reload the agent "
+              "(systemctl reload praetor, or SIGHUP).",
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::seconds(20),
+    .must_recur = true};
 
 /// Ticks between two searches for channels whose handles nobody holds. One that
 /// is found twice in a row is closed, with its socket.
@@ -113,6 +123,8 @@ void link_core::accept(int socket, std::string peer) {
   }
   if (!accepted_of_one.add(peer)) {
     ::close(socket);
+    process_jobs().fail(rpc_limit_job,
+                        "too many from " + peer.substr(0, peer.rfind(':')));
     log::error("agent.server.rpc: rejecting RPC conn from because "
                "rpc_max_conns_per_client exceeded: conn=from={}",
                peer);

@@ -1,12 +1,21 @@
 #include "actors/agent/membership/coordinate_sender.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/catalog/encode_coordinate.hpp"
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind coordinate_job{
+    .name = "coordinates",
+    .problem = "Failed to update the network coordinate",
+    .advice = "Sorting by distance is inaccurate. Check the agent token and "
+              "the rate limits.",
+    .level = health::severity::note,
+    .must_recur = true};
 
 // The random delay of up to one more interval spreads the nodes' updates.
 void schedule_coordinate_update(coordinate_sender_ptr self, span interval) {
@@ -30,12 +39,18 @@ void send_coordinate_to_server(coordinate_sender_ptr self) {
                      .node = context.node_name()};
   http::json_writer json(update.body);
   write(json, self->state.latest);
-  call_api(self, {context.cluster}, std::move(update),
-           [](const http::api_response& response) {
-             if (!response.is_ok())
-               log::warn("agent: Coordinate update error: error=\"{}\"",
-                         response.body);
-           });
+  call_api(
+      self, {context.cluster}, std::move(update),
+      [&jobs = context.published->jobs](const http::api_response& response) {
+        // Other jobs report an outage or a denied token, and its end sooner.
+        if (response.is_ok())
+          jobs.succeed(coordinate_job);
+        else if (response.status / 100 == 4 && response.status != 403)
+          jobs.fail(coordinate_job, response.body);
+        if (!response.is_ok())
+          log::warn("agent: Coordinate update error: error=\"{}\"",
+                    response.body);
+      });
 }
 
 void send_coordinate(coordinate_sender_ptr self) {

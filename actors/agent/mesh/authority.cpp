@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/records/entries/service_intentions.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
@@ -47,7 +48,27 @@ plan_bootstrap_entry(const std::string& json, const storage::mesh_table& mesh,
                          model::config_put{*entry, true, 0}};
 }
 
+std::vector<bootstrap_entry>
+missing_bootstrap_entries(const agent_context& context,
+                          const storage::state& state) {
+  auto config = context.current_config();
+  std::vector<bootstrap_entry> entries;
+  for (auto& json : config->config_entries)
+    if (auto entry =
+            plan_bootstrap_entry(json, storage::mesh_of(state),
+                                 std::chrono::milliseconds(context.wall_ms())))
+      entries.push_back(*std::move(entry));
+  return entries;
+}
+
 } // namespace
+
+bool lacks_bootstrap_entry(const agent_context& context,
+                           const std::string& key) {
+  auto snapshot = context.published->state.newest();
+  return std::ranges::count(missing_bootstrap_entries(context, *snapshot), key,
+                            &bootstrap_entry::key) > 0;
+}
 
 model::mesh_authority_ptr current_ca(const agent_context& context) {
   auto snapshot = context.published->state.newest();
@@ -99,13 +120,7 @@ void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context) {
   if (!context.config().server || !is_primary_datacenter(context))
     return;
   auto snapshot = context.published->state.newest();
-  auto config = context.current_config();
-  std::vector<bootstrap_entry> entries;
-  for (auto& json : config->config_entries)
-    if (auto entry =
-            plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
-                                 std::chrono::milliseconds(context.wall_ms())))
-      entries.push_back(*std::move(entry));
+  auto entries = missing_bootstrap_entries(context, *snapshot);
   // The list may name a provider after the intentions that refer to it.
   auto is_provider = [](const bootstrap_entry& entry) {
     return entry.has_kind(model::entry_kind::jwt_provider);
@@ -124,11 +139,15 @@ void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context) {
         (is_provider(entry) || entry.has_kind(model::entry_kind::mesh)))
       (void)mesh->apply(newest_index(planned) + 1, entry.creation, changes);
     submit(self, context.cluster, std::move(write),
-           [name = entry.key](const model::outcome& outcome) {
-             if (outcome.failure.code != errc::ok)
-               log::error(
-                   "agent.server: Failed to apply configuration entry {}: {}",
-                   name, outcome.failure.text);
+           [name = entry.key,
+            shared = context.published](const model::outcome& outcome) {
+             if (outcome.failure.code == errc::ok)
+               return shared->jobs.succeed(bootstrap_entries_job, name);
+             shared->jobs.fail(bootstrap_entries_job,
+                               name + ": " + outcome.failure.text, name);
+             log::error(
+                 "agent.server: Failed to apply configuration entry {}: {}",
+                 name, outcome.failure.text);
            });
   }
 }

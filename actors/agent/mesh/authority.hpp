@@ -42,4 +42,8 @@ void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context);
 /// does not say which cluster saved it, so every restore counts.
 bool is_ca_imported(const agent_context& context);
 
+/// Whether KIND/NAME is in `config_entries.bootstrap` but does not exist.
+bool lacks_bootstrap_entry(const agent_context& context,
+                           const std::string& key);
+
 } // namespace praetor::actors

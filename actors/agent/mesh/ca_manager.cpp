@@ -4,12 +4,23 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/messages/job_board.hpp"
 #include "http/ca/providers.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind ca_maintenance_job{
+    .name = "connect-ca",
+    .problem = "The Connect CA is failing",
+    .advice = "Check the CA provider's address, token and permissions: praetor "
+              "connect ca get-config",
+    .level = health::severity::error,
+    .grace = std::chrono::seconds(3),
+    .expiry = std::chrono::minutes(1),
+    .must_recur = true};
 
 constexpr span ca_retry_delay = std::chrono::seconds(3);
 
@@ -67,11 +78,17 @@ void ca_manager::configure(const http::agent::set_authority& request,
 void ca_manager::finish_maintenance(const char* action, const status& outcome) {
   next_maintenance_ =
       context_->time->now() + (outcome ? span{} : ca_retry_delay);
+  auto& jobs = context_->published->jobs;
   // After a conflict, another server has done the work.
-  if (outcome || outcome.failure().code == errc::conflict)
+  if (outcome || outcome.failure().code == errc::conflict) {
     last_error_.clear();
-  else if (std::exchange(last_error_, outcome.failure().text) !=
-           outcome.failure().text)
+    return jobs.succeed(ca_maintenance_job);
+  }
+  const auto& cause = outcome.failure().text;
+  if (outcome.failure().code != errc::no_leader)
+    jobs.fail(ca_maintenance_job,
+              std::string("failed to ") + action + ": " + cause);
+  if (std::exchange(last_error_, cause) != cause)
     log::error("connect: failed to {}, will retry: {}", action, last_error_);
 }
 

@@ -3,6 +3,7 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/messages/job_board.hpp"
 #include "http/ca/config_keys.hpp"
 #include "http/ca/providers.hpp"
 #include "http/records/agent/connect.hpp"
@@ -12,6 +13,15 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind leaf_signing_job{
+    .name = "leaf-certificates",
+    .problem = "Failed to sign a mesh certificate",
+    .advice = "Check the CA provider's address, token and permissions: praetor "
+              "connect ca get-config",
+    .level = health::severity::error,
+    .grace = std::chrono::seconds(5),
+    .expiry = std::chrono::minutes(1)};
 
 // -- leaf certificates --------------------------------------------------------
 
@@ -32,6 +42,7 @@ void sign_leaf_in_vault(connect_ca_ptr self, const leaf_cache::order& order) {
       },
       [self, order](auto& leaf) {
         auto& state = self->state;
+        state.context->published->jobs.report(leaf_signing_job, leaf);
         auto failure = leaf ? std::string() : leaf.failure().text;
         if (std::exchange(state.last_signing_error, failure) != failure &&
             !leaf)

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/messages/job_board.hpp"
 
 #include <sys/stat.h>
 
@@ -10,6 +11,13 @@
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind audit_log_job{
+    .name = "audit-log",
+    .problem = "Failed to write the audit log",
+    .advice = "Check the free space and the permissions of the sink's path.",
+    .level = health::severity::error,
+    .grace = {}};
 
 /// What a path that is a folder's gets.
 constexpr const char* audit_name_in_folder = "audit.json";
@@ -73,6 +81,7 @@ status audit_files::write(std::string_view line, wall_ns now,
   status outcome;
   for (auto& one : sinks_) {
     auto ok = one.file.append(line, now);
+    process_jobs().report(audit_log_job, ok, one.name);
     if (ok)
       continue;
     ++lost;
