@@ -86,6 +86,9 @@ struct profile {
 };
 struct host {};
 struct doctor {};
+struct problems {
+  bool of_all = false; // of all agents, as they have reported to this server
+};
 struct explain_dns {
   std::string name; // empty: only report on the token
 };
@@ -232,9 +235,9 @@ using any_request = std::variant<
     register_service, deregister_service, register_check, deregister_check,
     update_check, service_maintenance, node_maintenance, list_services,
     list_checks, get_service, health_by_id, health_by_name, self, members,
-    metrics, profile, host, doctor, explain_dns, reload, leave, force_leave,
-    join, keyring, renew_session, status, raft_configuration, remove_peer,
-    transfer_leadership, server_health, fire_event, list_events,
+    metrics, profile, host, doctor, problems, explain_dns, reload, leave,
+    force_leave, join, keyring, renew_session, status, raft_configuration,
+    remove_peer, transfer_leadership, server_health, fire_event, list_events,
     update_coordinate, datacenter_coordinates, set_token, told,
     leaf_certificate, authorize, set_authority, sign_intermediate, set_weights,
     order, order_step, list_watchers, list_proxies>;

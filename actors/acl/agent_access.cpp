@@ -105,6 +105,9 @@ public:
   status operator()(const http::agent::doctor&) const {
     return operators(access::read);
   }
+  status operator()(const http::agent::problems& x) const {
+    return x.of_all ? operators(access::read) : agent(access::read);
+  }
   // A lookup uses the DNS token, and must not reveal more than the caller's.
   status operator()(const http::agent::explain_dns& x) const {
     if (x.name.empty())

@@ -110,7 +110,7 @@ struct agent_components::router {
       return to(components.operator_commands_, request);
     else if constexpr (is_any<Request, api::self, api::host, api::metrics,
                               api::profile, api::server_health,
-                              api::list_watchers>)
+                              api::list_watchers, api::problems>)
       return to(components.diagnostics_, request);
     else if constexpr (is_any<Request, api::doctor, api::explain_dns>)
       return to(components.troubleshooter_, request);

@@ -6,6 +6,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/consul_probe.hpp"
+#include "actors/gossip/prober_health.hpp"
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/gateway_address.hpp"
 #include "protocol/gossip/memberlist.hpp"
@@ -137,6 +138,7 @@ void perform(gossip_prober_ptr self) {
     for (auto& one : out.events)
       on_event(self, one);
   }
+  report_pool_health(state);
   measure_pool(state.metrics, state.core->counted(), state.reported);
   if (state.pool == lan_pool)
     state.metrics.set_gauge("memberlist.queue.broadcasts",
@@ -163,6 +165,7 @@ void log_rejection(gossip_prober_state& state, const std::string& message) {
 // is forbidden, or garbage.
 void refuse(gossip_prober_state& state, const gossip::endpoint& from,
             const char* what) {
+  report_undecryptable(from);
   log_rejection(
       state, fmt::format(
                  "failed to decrypt {} from {}: none of the {} installed "
@@ -316,6 +319,8 @@ void on_call(gossip_prober_ptr self, const gossip_call& came) {
     came.reply->send({});
     return refuse(state, came.from, "a stream");
   }
+  if (receive_health_report(self, came, *plain))
+    return;
   if (gossip::is_key_request(*plain)) {
     auto read = gossip::decode_stream(*plain);
     auto* wanted = read ? std::get_if<gossip::key_request>(&*read) : nullptr;
@@ -333,6 +338,8 @@ void on_call(gossip_prober_ptr self, const gossip_call& came) {
 void on_answer(gossip_prober_ptr self, const gossip_answer& came) {
   if (auto ended = finish_consul_probe(self->state, came))
     return end_join(self->state, *ended);
+  if (finish_health_report(self->state, came))
+    return;
   if (came.which >= key_tickets_begin)
     return on_key_answer(self, came);
   auto& state = self->state;
@@ -487,6 +494,12 @@ gossip_prober(gossip_prober_ptr self,
       },
       [=](at::keys, const gossip::keyring& ring) {
         return text_of(replace_keys(self->state, ring));
+      },
+      [=](at::publish, const gossip_datagram& report) {
+        return send_health_report(self, report);
+      },
+      [=](at::publish, const report_receiver_actor& receiver) {
+        self->state.report_receiver = receiver;
       },
       [=](at::subscribe, const gossip_listener_actor& who) {
         subscribe(self, who);

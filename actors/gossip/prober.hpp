@@ -68,6 +68,11 @@ struct gossip_prober_state : gossip_prober_parts {
       key_requests;
   /// By ticket: failed joins that wait for the response to a Consul probe.
   std::map<gossip::ticket, gossip::join_ended> consul_probes;
+  std::map<gossip::ticket, caf::typed_response_promise<gossip_answer>>
+      sent_reports;
+  report_receiver_actor report_receiver; // null on client agents
+  std::size_t pending_reports = 0;       // at that receiver
+  gossip::counters judged;               // by `report_pool_health`
   gossip::ticket next_key_ticket = key_tickets_begin;
   std::map<std::uint64_t, joining> joins;
   std::map<gossip::ticket, std::uint64_t> join_of;

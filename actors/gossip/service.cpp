@@ -16,6 +16,7 @@
 #include "http/json/read.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
+#include "protocol/health/agent_report.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/state/peering/addresses.hpp"
 
@@ -270,6 +271,7 @@ status gossip_service::open(io::loop& on, const agent_config& config,
     upgrades_[i] = gossip::feature_watch(
         find_since(config, gossip::features[i], has_history));
   auto self = make_identity(config, id);
+  self.tags[health::reports_tag] = "1";
   if (config.server)
     gossip::add_feature_tags(self.tags, upgrades_);
   if (config.server && !config.dev_mode) {

@@ -110,6 +110,10 @@ using datacenter_router_actor =
                               /// The periodic timer.
                               caf::reacts_to<at::tick>>;
 
+/// Responds to a member's health report with a receipt, or with no bytes.
+using report_receiver_actor = caf::typed_actor<
+    caf::replies_to<at::received, gossip_datagram>::with<gossip_datagram>>;
+
 /// This node's part in one gossip pool.
 using gossip_prober_actor = caf::typed_actor<
     caf::reacts_to<at::received, gossip_datagram>,
@@ -133,6 +137,9 @@ using gossip_prober_actor = caf::typed_actor<
     /// Replaces and saves this node's keys. Members cannot change them
     /// afterwards.
     caf::replies_to<at::keys, gossip::keyring>::with<error>,
+    /// Sends a health report to that address, and responds with the receipt.
+    caf::replies_to<at::publish, gossip_datagram>::with<gossip_answer>,
+    caf::reacts_to<at::publish, report_receiver_actor>,
     /// Adds a listener for all events; the first ones are the present members.
     caf::reacts_to<at::subscribe, gossip_listener_actor>>;
 

@@ -1,9 +1,11 @@
 #include "http/doctor/report.hpp"
 
 #include "http/client/json.hpp"
+#include "http/doctor/agents.hpp"
 #include "http/doctor/features.hpp"
 #include "http/doctor/federation.hpp"
 #include "http/doctor/migration.hpp"
+#include "http/doctor/service_failures.hpp"
 #include "http/json/format.hpp"
 #include "http/json/members.hpp"
 #include "http/options.hpp"
@@ -38,8 +40,7 @@ bool shows_lost_leader(std::string_view path,
   if (!needs_local_servers(path) || !response || response->status < 500)
     return false;
   return response->body.ends_with("No cluster leader") ||
-         response->body.ends_with("No known Consul servers") ||
-         response->body.ends_with("no server can be reached");
+         health::means_unreachable(response->body);
 }
 
 /// The JSON, or null after the reason was added to what is unknown.
@@ -55,6 +56,25 @@ json::value read(const api_reader& api, const char* what,
       response && response->status == 429 ? facts.rate_limited : facts.unknown;
   failures.push_back(std::string(what) + ": " + got.failure().text);
   return nullptr;
+}
+
+/// Like `read`, for a route that older releases lack.
+json::value read_if_served(const api_reader& api, const char* what,
+                           const std::string& path, cluster_facts& facts) {
+  auto response = api(path);
+  if (response && response->status == 404)
+    return nullptr;
+  return read([&](const std::string&) { return response; }, what, path, facts);
+}
+
+/// For a feature that may be disabled, or that doctor's token may not read.
+result<json::value> fetch_optional(const api_reader& api, const char* what,
+                                   const std::string& path,
+                                   cluster_facts& facts) {
+  auto response = api(path);
+  if (response && response->status == 403)
+    facts.unexamined.emplace_back(what);
+  return client::json_body(response);
 }
 
 // -- metrics ------------------------------------------------------------------
@@ -112,6 +132,7 @@ void add_metrics(const json::value& metrics, agent_facts& to) {
                all.of("runtime.memory_max_bytes")};
   if (auto left = all.find("agent.tls.cert.expiry"))
     to.certificate_seconds = static_cast<std::int64_t>(*left);
+  to.is_leader = all.of("raft.is_leader") > 0;
   to.blocked_records = all.of("acl.blocked_records");
   to.failures = all.by_label("serf.member.failures", "member");
   to.job_failing_seconds = all.by_label("agent.job.failing_seconds", "name");
@@ -197,20 +218,25 @@ std::optional<std::int64_t> mesh_root_end(const json::value& told) {
   return {};
 }
 
-// Older releases do not have the route.
+// This route waits for every agent that has a proxy, so it is used only for
+// those that send no reports.
 void add_proxies(const api_reader& api, cluster_facts& facts) {
+  const std::set older(facts.fleet.older.begin(), facts.fleet.older.end());
+  if (older.empty())
+    return;
   if (auto proxies = fetch_path(api, "/v1/connect/proxies"))
     for (const auto& proxy : items_of(*proxies))
-      if (text_of(proxy, "Status") == "refused")
+      if (text_of(proxy, "Status") == "refused" &&
+          older.contains(text_of(proxy, "Node")))
         facts.failing_proxies.push_back({printable(text_of(proxy, "ID")),
                                          text_of(proxy, "Node"),
                                          printable(text_of(proxy, "Error"))});
 }
 
 void add_peerings(const api_reader& api, cluster_facts& facts) {
-  auto peerings = fetch_path(api, "/v1/peerings");
+  auto peerings = fetch_optional(api, "peerings", "/v1/peerings", facts);
   if (!peerings)
-    return; // a token that is meant for doctor may deny peering:read
+    return;
   for (const auto& peering : items_of(*peerings)) {
     const auto& stream = member_of(peering, "StreamStatus");
     auto contact = parse_rfc3339(text_of(stream, "LastReceive"));
@@ -242,9 +268,10 @@ void add_leader_facts(const api_reader& api, const json::value& members,
   auto backups = read(api, "backups", "/v1/snapshot/backups", facts);
   facts.backups = backups_from(backups);
   facts.backups.are_made |= !backups.is_object(); // nothing is known
-  add_proxies(api, facts);
   if (auto report = fetch_path(api, migration_path))
     facts.migration = migration_findings(*report);
+  facts.failures = failure_findings(
+      read_if_served(api, "service health", failures_path, facts));
   add_peerings(api, facts);
   facts.federation = gather_federation(api, members, [&] {
     return read(api, "federation states", "/v1/internal/federation-states",
@@ -264,6 +291,7 @@ void add_client(const api_reader& api, cluster_facts& facts) {
     return;
   auto& one = facts.agents.emplace_back();
   one.name = text_of(config, "NodeName");
+  one.is_server = false;
   add_metrics(read(api, "agent metrics", "/v1/agent/metrics", facts), one);
 }
 
@@ -272,6 +300,18 @@ void add_dns_facts(const api_reader& api, cluster_facts& facts) {
   auto dns = fetch_path(api, "/v1/agent/dns");
   if (dns && truth_of(*dns, "Enabled"))
     facts.dns = {text_of(*dns, "Token"), text_of(*dns, "TokenProblem")};
+}
+
+json::value read_fleet(const api_reader& api, cluster_facts& facts) {
+  const auto* path = "/v1/operator/agents";
+  auto response = api(path);
+  if (!response || response->status != 404)
+    return read([&](const std::string&) { return response; }, "agent reports",
+                path, facts);
+  for (const auto& member : facts.members)
+    if (!member.has_failed)
+      facts.fleet.older.push_back(member.name);
+  return nullptr;
 }
 
 result<cluster_facts> read_facts(const api_reader& api) {
@@ -283,6 +323,8 @@ result<cluster_facts> read_facts(const api_reader& api) {
   bool has_leader = has_servers && !leader->body.starts_with("\"\"");
   cluster_facts facts;
   facts.has_leader = has_leader;
+  if (!has_servers && !leader->body.ends_with("No cluster leader"))
+    facts.connection_failure = printable(leader->body);
   if (has_servers)
     for (const auto& one :
          items_of(read(api, "server status", "/v1/operator/servers", facts)))
@@ -291,10 +333,17 @@ result<cluster_facts> read_facts(const api_reader& api) {
   for (const auto& one : items_of(members))
     if (number_of(one, "Status") != left_status)
       facts.members.push_back(member_facts_from(one));
+  auto fleet = has_servers ? read_fleet(api, facts) : nullptr;
   if (has_leader)
     add_leader_facts(api, members, facts);
   add_client(api, facts);
-  add_dns_facts(api, facts);
+  // Without servers, the DNS token seems to have no permissions.
+  if (has_servers)
+    add_dns_facts(api, facts);
+  add_agent_reports(
+      fleet, read_if_served(api, "agent jobs", "/v1/agent/jobs", facts), facts);
+  if (has_leader)
+    add_proxies(api, facts);
   return facts;
 }
 
@@ -315,6 +364,8 @@ result<cluster_facts> gather(const api_reader& api) {
       });
   if (facts && leader_error)
     facts->has_leader = false;
+  if (facts && leader_error && health::means_unreachable(leader_error->body))
+    facts->connection_failure = printable(leader_error->body);
   return facts;
 }
 

@@ -140,6 +140,10 @@ action agent_dns(const call& c) {
   return ask(c, agent::explain_dns{std::string(c.from.query_value("name"))});
 }
 
+action agent_jobs(const call& c) {
+  return ask(c, agent::problems{});
+}
+
 action agent_doctor(const call& c) {
   return ask(c, agent::doctor{});
 }
@@ -368,6 +372,9 @@ constexpr auto agent_rows = std::to_array({
             "array,text", "format", "", "404,429,503"}}),
     route("/v1/agent/host", agent_host, preset::agent_api,
           {{"GET", "Read host details", "object"}}),
+    route(
+        "/v1/agent/jobs", agent_jobs, preset::agent_api,
+        {{"GET", "List this agent's background jobs and problems", "object"}}),
     route("/v1/agent/join/{address}", agent_join, preset::agent_api,
           {{"PUT", "Join the cluster of another agent", "nothing", "wan"}}),
     route("/v1/agent/leave", agent_leave, preset::agent_api,

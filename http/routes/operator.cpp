@@ -134,6 +134,10 @@ action operator_autopilot_state(const call& c) {
   return ask_server(c, agent::server_health{agent::health_form::state});
 }
 
+action operator_agents(const call& c) {
+  return ask_server(c, agent::problems{true});
+}
+
 action operator_servers(const call& c) {
   auto only_own = parse_bool(c.from.query_value("local-only")).value_or(false);
   return ask_server(c, agent::server_health{only_own
@@ -191,6 +195,9 @@ action operator_keyring(const call& c) {
 }
 
 constexpr auto operator_rows = std::to_array({
+    route(
+        "/v1/operator/agents", operator_agents, preset::operator_api,
+        {{"GET", "List the problems that the agents report", "object", "dc"}}),
     route("/v1/operator/autopilot/configuration",
           operator_autopilot_configuration, preset::operator_api,
           {{"GET", "Read the Autopilot configuration", "object",

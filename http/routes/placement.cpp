@@ -17,7 +17,7 @@ namespace {
 
 template <class T>
 runs_on place_agent_request([[maybe_unused]] const T& request) {
-  if constexpr (listed_in<T, list_proxies>) {
+  if constexpr (listed_in<T, list_proxies, problems>) {
     return request.of_all ? runs_on::server : runs_on::local_agent;
   } else if constexpr (listed_in<T, server_health>) {
     // If a server with a full disk forwarded its own report, `doctor` would see

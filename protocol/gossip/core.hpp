@@ -48,6 +48,8 @@ struct counters {
   std::uint64_t probes_failed = 0;
   std::uint64_t probes_degraded = 0; // begun with a health score above 0
   std::uint64_t probes_answered = 0;
+  /// Consecutive probes that were answered only over TCP.
+  std::uint64_t tcp_only_streak = 0;
   span last_round_trip{}; // of the latest answered probe
   // Accepted claims about other members.
   std::uint64_t alive_claims = 0;

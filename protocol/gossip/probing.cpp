@@ -136,6 +136,12 @@ void core::end_probe(bool answered) {
   if (answered) {
     be_aware(-1);
     ++counters_.probes_answered;
+    // In the WAN pool, a local server says nothing about the path to others.
+    if (const auto* target = find(probe_->target);
+        counters_.tcp_only_streak > 0 && target != nullptr &&
+        (!settings_.admit.servers_only ||
+         tag_of(target->tags, "dc") != tag_of(own().tags, "dc")))
+      counters_.tcp_only_streak = 0;
     if (auto rival = contests_.find(probe_->target);
         rival != contests_.end() && probe_->sent > rival->second.first)
       rival->second.has_holder_responded = true;
@@ -158,6 +164,7 @@ void core::fail_probe() {
   if (!over.refused)
     be_aware(over.asked > 0 ? over.asked - over.nacks : 1);
   if (over.reached_by_stream) {
+    ++counters_.tcp_only_streak;
     report(note::level::warning,
            "memberlist: Was able to connect to " + over.target +
                " but other probes failed, network may be misconfigured");

@@ -1,6 +1,7 @@
 #include "protocol/health/diagnosis.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/health/fleet_diagnosis.hpp"
 
 #include <algorithm>
 
@@ -23,8 +24,6 @@ constexpr std::uint64_t old_backup_seconds = 2 * day;
 // Of a limit, in percent.
 constexpr std::uint64_t nearly_reached = 90;
 constexpr std::uint64_t reached = 98;
-// The names that one line lists.
-constexpr std::size_t names_max = 5;
 
 constexpr const char* blocked_sync_advice =
     "Search the agent's log for \"blocked by ACLs\". Register each "
@@ -43,16 +42,6 @@ std::string counted(std::uint64_t count, const std::string& what) {
   return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
 }
 
-std::string listed(const std::vector<std::string>& names) {
-  PRAETOR_ASSERT(!names.empty());
-  std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), names_max); ++i)
-    text += (i == 0 ? "" : ", ") + names[i];
-  if (names.size() > names_max)
-    text += " and " + std::to_string(names.size() - names_max) + " more";
-  return text;
-}
-
 std::string time_until(std::int64_t seconds) {
   if (seconds <= 0)
     return "has expired";
@@ -63,15 +52,8 @@ std::string time_until(std::int64_t seconds) {
 }
 
 void judge_quorum(const cluster_facts& facts, findings& out) {
-  if (!facts.has_leader) {
-    out.push_back({severity::error, "quorum",
-                   "The cluster has no leader and cannot accept writes.",
-                   "Start enough servers to form a quorum. If they are "
-                   "permanently lost, recent writes may be lost too. Then stop "
-                   "the other servers, copy their data directories, and run: "
-                   "praetor recover DATA_DIR..."});
-    return;
-  }
+  if (!facts.has_leader)
+    return out.push_back(explain_missing_leader(facts));
   std::vector<std::string> ill;
   for (auto& one : facts.voters)
     if (!one.is_healthy)
@@ -181,16 +163,10 @@ void judge_agent(const agent_facts& one, findings& out) {
   }
   judge_disk(one, out);
   judge_apply_lag(one, out);
-  judge_jobs(one, out);
-  judge_usage("descriptors", "Open files on " + one.name, one.descriptors,
-              "Raise LimitNOFILE, or look for clients that leave connections "
-              "open.",
-              out);
-  judge_usage("memory", "Memory on " + one.name, one.memory,
-              "Raise the memory limit of its container or systemd unit.", out);
-  judge_certificate(
-      "The TLS certificate of " + one.name, one.certificate_seconds,
-      "Replace the certificate in cert_file, then run: praetor reload", out);
+  if (!one.has_report) {
+    judge_jobs(one, out);
+    judge_host(one, out);
+  }
   if (one.blocked_records > 0)
     out.push_back({severity::warning, "acl",
                    "ACLs block " +
@@ -215,14 +191,7 @@ void judge_clocks(const std::vector<agent_facts>& agents, findings& out) {
     auto ahead = *one.clock_ms - middle;
     auto apart = std::max<std::int64_t>(0, (ahead < 0 ? -ahead : ahead) -
                                                one.clock_error);
-    if (apart >= clock_skew_ms)
-      out.push_back(
-          {apart < large_clock_skew_ms ? severity::warning : severity::error,
-           "clocks",
-           "The clock of " + one.name + " is " +
-               counted(static_cast<std::uint64_t>(apart / 1000), "second") +
-               (ahead > 0 ? " ahead." : " behind."),
-           "Enable NTP on that host: timedatectl set-ntp true"});
+    judge_clock(one.name, ahead < 0 ? -apart : apart, out);
   }
 }
 
@@ -242,7 +211,8 @@ void judge_members(const cluster_facts& facts, findings& out) {
         {severity::warning, "members",
          "Failed members: " + listed(failed) + ".",
          facts.has_leader
-             ? "Restart them, or remove them: praetor force-leave NODE"
+             ? "Restart them, or check their network and gossip key. If one is "
+               "permanently gone, run: praetor force-leave NODE"
              : "Restart them. Removing servers does not restore quorum."});
   if (with_acls > 0 && !without_acls.empty())
     out.push_back(
@@ -367,7 +337,7 @@ void judge_backups(const backup_facts& made, findings& out) {
     out.push_back({severity::warning, "backups",
                    "Scheduled backups are not configured.",
                    "Configure them on all servers: snapshot { path = "
-                   "\"/backups\" }"});
+                   "\"/var/backups/praetor\" }"});
   else if (!made.failure.empty())
     out.push_back({severity::error, "backups",
                    "The latest backup failed: " + made.failure, advice});
@@ -386,18 +356,6 @@ void judge_dns(const dns_facts& dns, findings& out) {
              dns.token + " token, which " + dns.problem + ".",
          "Create a token with the templated policy builtin/dns, then run: "
          "praetor acl set-agent-token dns TOKEN"});
-}
-
-// One setting may concern many proxies.
-void judge_proxies(const std::vector<proxy_facts>& failing, findings& out) {
-  std::map<std::string, std::vector<std::string>> by_reason;
-  for (auto& proxy : failing)
-    by_reason[proxy.reason].push_back(proxy.id + " on " + proxy.node);
-  for (auto& [reason, names] : by_reason)
-    out.push_back({severity::error, "proxies",
-                   "The proxy configuration of " + listed(names) +
-                       " could not be fully applied: " + reason,
-                   "Correct or remove that setting."});
 }
 
 void judge_peering(const peering_facts& peering, findings& out) {
@@ -445,6 +403,45 @@ void judge_exports(const cluster_facts& facts, findings& out) {
 
 } // namespace
 
+void judge_host(const agent_facts& agent, findings& out) {
+  judge_usage("descriptors", "Open files on " + agent.name, agent.descriptors,
+              "Raise LimitNOFILE, or look for clients that leave connections "
+              "open.",
+              out);
+  judge_usage("memory", "Memory on " + agent.name, agent.memory,
+              "Raise the memory limit of its container or systemd unit.", out);
+  judge_certificate("The TLS certificate of " + agent.name,
+                    agent.certificate_seconds,
+                    "Replace the certificate in cert_file, and reload the "
+                    "agent (systemctl reload praetor, or SIGHUP).",
+                    out);
+}
+
+void judge_clock(const std::string& node, std::int64_t ahead_ms,
+                 findings& out) {
+  auto apart = ahead_ms < 0 ? -ahead_ms : ahead_ms;
+  if (apart >= clock_skew_ms)
+    out.push_back(
+        {apart < large_clock_skew_ms ? severity::warning : severity::error,
+         "clocks",
+         "The clock of " + node + " is " +
+             counted(static_cast<std::uint64_t>(apart / 1000), "second") +
+             (ahead_ms > 0 ? " ahead." : " behind."),
+         "Enable NTP on that host: timedatectl set-ntp true"});
+}
+
+// One setting may concern many proxies.
+void judge_proxies(const std::vector<proxy_facts>& failing, findings& out) {
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (auto& proxy : failing)
+    by_reason[proxy.reason].push_back(proxy.id + " on " + proxy.node);
+  for (auto& [reason, names] : by_reason)
+    out.push_back({severity::error, "proxies",
+                   "The proxy configuration of " + listed(names) +
+                       " could not be fully applied: " + reason,
+                   "Correct or remove that setting."});
+}
+
 const char* to_text(severity level) {
   switch (level) {
   case severity::error:
@@ -480,19 +477,12 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
     judge_backups(facts.backups, out);
   judge_certificate("The root certificate of the Connect CA",
                     facts.mesh_root_seconds,
-                    "Rotate it: praetor connect ca set-config", out);
-  for (auto& read : facts.rate_limited)
-    out.push_back(
-        {severity::warning, "access", "Failed to read " + read,
-         "Retry, or raise limits.request_limits or limits.rpc_rate."});
-  for (auto& one : facts.unknown)
-    out.push_back(
-        {severity::warning, "access", "Failed to read " + one,
-         one.find("primary-dc-down") != std::string::npos
-             ? "The primary datacenter cannot be reached to resolve the token. "
-               "Check retry_join_wan or primary_gateways."
-             : "Use a token with operator = \"read\", agent_prefix \"\" "
-               "and node_prefix \"\" { policy = \"read\" }."});
+                    "Rotate it with a new key: praetor connect ca set-config "
+                    "-config-file=FILE",
+                    out);
+  judge_reports(facts, out);
+  out.insert(out.end(), facts.failures.begin(), facts.failures.end());
+  judge_coverage(facts, out);
   std::stable_sort(out.begin(), out.end(),
                    [](auto& a, auto& b) { return a.level < b.level; });
   return out;

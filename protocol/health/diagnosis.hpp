@@ -4,6 +4,7 @@
 // its agents state. `praetor doctor` gathers the facts and prints the findings.
 
 #include "protocol/health/federation_diagnosis.hpp"
+#include "protocol/health/fleet.hpp"
 #include "protocol/health/severity.hpp"
 
 #include <cstdint>
@@ -26,9 +27,12 @@ struct usage {
 
 /// A server, or the client agent that was asked.
 struct agent_facts {
-  std::string name;      // of its node, or its address while it does not answer
-  std::string silence;   // why it does not answer; empty: it does
-  bool is_older = false; // its release lacks a feature of this one
+  std::string name;    // of its node, or its address while it does not answer
+  std::string silence; // why it does not answer; empty: it does
+  bool is_server = true;
+  bool is_leader = false;
+  bool has_report = false; // which covers `judge_host` and the jobs
+  bool is_older = false;   // its release lacks a feature of this one
   /// Its time, compared with that of one server; absent: not a server.
   std::optional<std::int64_t> clock_ms;
   std::int64_t clock_error = 0; // at most so much of that is the network's
@@ -97,6 +101,13 @@ struct finding;
 
 struct cluster_facts {
   bool has_leader = false;
+  /// Why the queried agent reaches no server. Nothing is then known about them.
+  std::string connection_failure;
+  std::string reported_leader; // a server that claims so over gossip
+  std::string node;            // of the queried agent
+  fleet_summary fleet;
+  /// What a token that suffices for the rest may not read.
+  std::vector<std::string> unexamined;
   std::vector<voter_facts> voters; // as the leader sees them
   std::vector<agent_facts> agents;
   std::vector<member_facts> members;
@@ -106,6 +117,7 @@ struct cluster_facts {
   std::vector<proxy_facts> failing_proxies;
   std::vector<peering_facts> peerings;
   std::set<std::string> export_consumers; // the peers in `exported-services`
+  std::vector<finding> failures;          // of services and nodes
   std::vector<finding> migration;         // about a live migration from Consul
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.
@@ -127,6 +139,25 @@ struct finding {
   std::string advice; // what to do next
   friend bool operator==(const finding&, const finding&) = default;
 };
+
+/// It avoids `praetor reload`, which needs a server to resolve its token.
+inline constexpr const char* connection_advice =
+    "For a TLS error, correct cert_file, key_file or ca_file, and reload the "
+    "agent with SIGHUP (systemctl reload praetor). Otherwise check that the "
+    "servers run, retry_join, the firewall for the server port, and the "
+    "servers' advertise_addr and advertise_ports.";
+
+/// Whether this is the error of an agent that reaches no server.
+bool means_unreachable(std::string_view error_text);
+/// "a, b, c, d, e and 2 more". There must be a name.
+std::string listed(const std::vector<std::string>& names);
+
+// The rules that each agent also applies to itself.
+void judge_host(const agent_facts& agent, std::vector<finding>& out);
+void judge_clock(const std::string& node, std::int64_t ahead_ms,
+                 std::vector<finding>& out);
+void judge_proxies(const std::vector<proxy_facts>& failing,
+                   std::vector<finding>& out);
 
 /// The errors first, then the warnings, then the notes.
 std::vector<finding> diagnose(const cluster_facts& facts);

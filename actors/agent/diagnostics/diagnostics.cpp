@@ -2,6 +2,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/diagnostics/health_responses.hpp"
 #include "actors/agent/diagnostics/host.hpp"
 #include "actors/agent/diagnostics/metrics.hpp"
 #include "actors/agent/diagnostics/self.hpp"
@@ -11,6 +12,7 @@
 #include "http/read_action.hpp"
 #include "http/records/agent/reports.hpp"
 #include "http/uri.hpp"
+#include "protocol/health/diagnosis.hpp"
 
 #include <ctime>
 
@@ -70,6 +72,15 @@ void add_incident_gauges(const diagnostics_state& state, gauge_list& gauges) {
                       {{"member", conflict.name},
                        {"address", to_text(conflict.ours)},
                        {"claimant", to_text(conflict.theirs)}}});
+  std::set<std::pair<std::string, std::string>> problems;
+  for (const auto& problem : state.monitor->problems())
+    problems.emplace(problem.check, to_text(problem.level));
+  for (const auto& [name, level] : problems)
+    gauges.push_back(
+        {"agent.job.problem", 1, {{"name", name}, {"severity", level}}});
+  if (state.context->config().server)
+    gauges.push_back(
+        {"members.with_problems", state.monitor->fleet().count_troubled(now)});
   std::ranges::stable_sort(gauges, {}, &gauge_list::value_type::name);
 }
 
@@ -376,6 +387,29 @@ void get_watchers(diagnostics_ptr self,
       respond);
 }
 
+void get_problems(diagnostics_ptr self,
+                  const authorized<http::agent::problems>& call,
+                  const reply_callback& respond) {
+  auto& monitor = *self->state.monitor;
+  const auto& context = *self->state.context;
+  monitor.refresh();
+  if (!call.request.of_all)
+    return respond(render_own_jobs(context, monitor, call.pretty));
+  // The errors are those of the agent's log, which requires agent:read.
+  auto may_read = [&rights = call.rights](const std::string& node) {
+    return !rights ||
+           (rights->allows(model::resource::agent, node, model::access::read) &&
+            rights->allows(model::resource::node, node, model::access::read));
+  };
+  respond(render_fleet(monitor.fleet().summarize(context.time->now(), may_read),
+                       call.pretty));
+}
+
+void schedule_monitor(diagnostics_ptr self) {
+  self->state.context->time->remind(self, health_monitor::tick_interval,
+                                    at::probe::value);
+}
+
 } // namespace
 
 diagnostics_actor::behavior_type diagnostics(diagnostics_ptr self,
@@ -388,6 +422,12 @@ diagnostics_actor::behavior_type diagnostics(diagnostics_ptr self,
   state.rng = prng(seed);
   self->send(state.context->lan, at::subscribe::value,
              caf::actor_cast<gossip_listener_actor>(self));
+  state.monitor = std::make_unique<health_monitor>(self, state.context,
+                                                   state.sources.agent);
+  if (state.context->open_api_session) { // without an API, there is no doctor
+    state.monitor->start();
+    schedule_monitor(self);
+  }
   on_metrics_tick(self);
   return {
       api_handler(self, get_self),
@@ -396,8 +436,19 @@ diagnostics_actor::behavior_type diagnostics(diagnostics_ptr self,
       api_handler(self, get_profile),
       api_handler(self, get_server_metrics),
       api_handler(self, get_watchers),
+      api_handler(self, get_problems),
+      [=](at::received, const gossip_datagram& report) {
+        return gossip_datagram{{},
+                               self->state.monitor->on_report(report.bytes)};
+      },
+      [=](at::probe) {
+        self->state.monitor->tick();
+        schedule_monitor(self);
+      },
       [=](at::report, const pool_event& event) {
-        count_gossip_event(self->state, event);
+        self->state.monitor->on_event(event);
+        if (event.pool != wan_pool)
+          count_gossip_event(self->state, event);
       },
       [=](at::tick) { on_metrics_tick(self); },
   };

@@ -5,6 +5,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/diagnostics/health_monitor.hpp"
 #include "actors/agent/diagnostics/host_gauges.hpp"
 #include "actors/agent/events/user_events.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
@@ -23,15 +24,19 @@ struct diagnostics_sources {
   user_events_actor events;
 };
 
-using diagnostics_actor =
-    caf::typed_actor<serves<http::agent::self>, serves<http::agent::host>,
-                     serves<http::agent::metrics>, serves<http::agent::profile>,
-                     serves<http::agent::server_health>,
-                     serves<http::agent::list_watchers>,
-                     /// From the LAN prober, for the `serf.*` metrics.
-                     caf::reacts_to<at::report, pool_event>,
-                     /// Timer: sample metrics, and push the gauges.
-                     caf::reacts_to<at::tick>>;
+using diagnostics_actor = caf::typed_actor<
+    serves<http::agent::self>, serves<http::agent::host>,
+    serves<http::agent::metrics>, serves<http::agent::profile>,
+    serves<http::agent::server_health>, serves<http::agent::list_watchers>,
+    serves<http::agent::problems>,
+    /// A member's health report.
+    caf::replies_to<at::received, gossip_datagram>::with<gossip_datagram>,
+    /// Timer of the health monitor.
+    caf::reacts_to<at::probe>,
+    /// For the monitor and the `serf.*` metrics.
+    caf::reacts_to<at::report, pool_event>,
+    /// Timer: sample metrics, and push the gauges.
+    caf::reacts_to<at::tick>>;
 
 struct diagnostics_state {
   diagnostics_state() = default;
@@ -43,6 +48,7 @@ struct diagnostics_state {
   gossip::recent_failures member_failures;
   host_gauges host;
   gossip::member_incidents incidents;
+  std::unique_ptr<health_monitor> monitor;
 };
 
 using diagnostics_ptr = io::pinned_ptr<diagnostics_actor, diagnostics_state>;

@@ -1,5 +1,6 @@
 #include "actors/agent/diagnostics/metrics.hpp"
 
+#include "actors/agent/diagnostics/self_checks.hpp"
 #include "actors/base/descriptors.hpp"
 #include "actors/base/host_limits.hpp"
 #include "actors/base/version.hpp"
@@ -103,10 +104,19 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
 // Of several jobs with the same name, the longest failure counts.
 void add_job_gauges(const agent_context& context, gauge_list& gauges) {
   std::map<std::string, span> failing;
+  std::map<std::string, instant> succeeded;
+  auto jobs = current_jobs(context);
   auto now = context.time->now();
-  for (const auto& job : context.published->jobs.records())
+  for (const auto& job : jobs) {
     failing[job.name] =
         std::max(failing[job.name], now - job.failing_since.value_or(now));
+    if (job.last_success)
+      succeeded[job.name] = std::max(succeeded[job.name], *job.last_success);
+  }
+  for (const auto& [name, time] : succeeded)
+    gauges.push_back({"agent.job.last_success_seconds",
+                      gauge_units<std::chrono::seconds>(now - time),
+                      {{"name", name}}});
   for (const auto& [name, duration] : failing)
     gauges.push_back({"agent.job.failing_seconds",
                       gauge_units<std::chrono::seconds>(duration),

@@ -2,6 +2,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/diagnostics/token_checks.hpp"
 #include "actors/base/sender.hpp"
 #include "actors/serving/http/own_api.hpp"
 #include "dns/query.hpp"
@@ -172,15 +173,10 @@ void assess_dns_token(const result<model::rights>& rights,
                       const dns::asked& question,
                       dns_explanation& explanation) {
   using model::resource;
-  if (!rights) {
-    explanation.token_problem = "cannot be resolved: " + rights.failure().text;
+  explanation.token_problem = dns_token_problem(rights);
+  if (!rights)
     return;
-  }
   const auto& token = **rights;
-  if (!token.allows_reading_any(resource::service))
-    explanation.token_problem = "cannot read any service";
-  else if (!token.allows_reading_any(resource::node))
-    explanation.token_problem = "cannot read any node";
   if (!question.peer.empty()) {
     if (!may_read_imports(token, resource::service) ||
         !may_read_imports(token, resource::node))
@@ -243,9 +239,7 @@ void explain_dns(caf::scheduled_actor* self, const agent_context_ptr& context,
     return query_responder(*context, packet, explanation, respond);
   auto tokens = context->tokens->now();
   auto secret = dns_secret(*tokens);
-  explanation.token_source = tokens->dns.empty() ? "default" : "dns";
-  if (secret.empty())
-    explanation.token_source = "anonymous";
+  explanation.token_source = dns_token_source(*tokens);
   ask_rights(self, {context->access, context->cluster, context->datacenters},
              secret,
              [=, question = question_in_packet(packet, zones)]() mutable {

@@ -1,0 +1,19 @@
+#pragma once
+
+// Verifies the agent's own ACL tokens, which may be deleted or expire long
+// before a request reveals it.
+
+#include "actors/agent/context.hpp"
+
+namespace praetor::actors {
+
+/// Completes "the token ...". Empty if DNS can work with these rights.
+std::string dns_token_problem(const result<model::rights>& rights);
+/// "dns", "default" or "anonymous".
+std::string dns_token_source(const own_tokens& tokens);
+
+/// Reports to the job board. Requires that ACLs are enabled.
+void check_own_tokens(caf::scheduled_actor* self,
+                      const agent_context_ptr& context);
+
+} // namespace praetor::actors

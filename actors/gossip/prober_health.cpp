@@ -1,0 +1,113 @@
+#include "actors/gossip/prober_health.hpp"
+
+#include "actors/messages/job_board.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "protocol/health/agent_report.hpp"
+
+namespace praetor::actors {
+namespace {
+
+constexpr span health_report_timeout = std::chrono::seconds(10);
+constexpr std::size_t pending_reports_max = 256;
+constexpr std::uint64_t blocked_udp_probes = 3;
+
+constexpr job_kind gossip_udp_job{
+    .name = "gossip-udp",
+    .problem = "Gossip over UDP is blocked",
+    .advice = "Allow UDP in both directions on the gossip port (ports.serf_lan "
+              "or ports.serf_wan).",
+    .grace = {},
+    .expiry = std::chrono::seconds(90)};
+constexpr job_kind gossip_inbound_job{
+    .name = "gossip-inbound",
+    .problem = "Gossip probes do not arrive",
+    .advice = "Check the firewall, the CPU load and advertise_addr. Behind NAT "
+              "or a port mapping, set advertise_ports.",
+    .grace = std::chrono::seconds(25),
+    .expiry = std::chrono::seconds(20),
+    .must_recur = true};
+// A note, because any host can cause it.
+constexpr job_kind gossip_key_job{
+    .name = "gossip-key",
+    .problem = "Failed to decrypt gossip",
+    .advice =
+        "If that host belongs to this cluster, give it the same datacenter and "
+        "gossip key. Its saved keyring overrides the encrypt setting.",
+    .level = health::severity::note,
+    .grace = std::chrono::seconds(3),
+    .expiry = std::chrono::seconds(40),
+    .must_recur = true};
+
+} // namespace
+
+caf::typed_response_promise<gossip_answer>
+send_health_report(gossip_prober_ptr self, const gossip_datagram& report) {
+  auto& state = self->state;
+  auto promise = self->make_response_promise<gossip_answer>();
+  auto ticket = state.next_key_ticket++;
+  state.sent_reports.emplace(ticket, promise);
+  state.port->exchange({ticket, report.from, state.seal.seal(report.bytes),
+                        health_report_timeout});
+  return promise;
+}
+
+bool finish_health_report(gossip_prober_state& state,
+                          const gossip_answer& response) {
+  auto sent = state.sent_reports.extract(response.which);
+  if (!sent)
+    return false;
+  auto opened = response;
+  if (auto* bytes = std::get_if<std::string>(&opened.what)) {
+    auto plain = state.seal.open(*bytes);
+    *bytes = plain ? *plain : std::string();
+  }
+  sent.mapped().deliver(std::move(opened));
+  return true;
+}
+
+bool receive_health_report(gossip_prober_ptr self, const gossip_call& call,
+                           const std::string& plain) {
+  auto& state = self->state;
+  if (!health::is_agent_report(plain))
+    return false;
+  if (!state.report_receiver || state.pending_reports >= pending_reports_max) {
+    call.reply->send({});
+    return true;
+  }
+  ++state.pending_reports;
+  auto respond = [self, port = call.reply](const gossip_datagram& receipt) {
+    --self->state.pending_reports;
+    port->send(receipt.bytes.empty() ? std::string()
+                                     : self->state.seal.seal(receipt.bytes));
+  };
+  request(self, state.report_receiver, at::received::value,
+          gossip_datagram{call.from, plain})
+      .then(respond, [respond](caf::error&) { respond({}); });
+  return true;
+}
+
+void report_pool_health(gossip_prober_state& state) {
+  const auto& now = state.core->counted();
+  auto before = std::exchange(state.judged, now);
+  if (now.tcp_only_streak < before.tcp_only_streak)
+    process_jobs().succeed(gossip_udp_job, state.pool);
+  else if (now.tcp_only_streak > before.tcp_only_streak &&
+           now.tcp_only_streak >= blocked_udp_probes)
+    process_jobs().fail(gossip_udp_job,
+                        "members of the " + state.pool +
+                            " pool respond only over TCP",
+                        state.pool);
+  if (now.refutations > before.refutations)
+    process_jobs().fail(gossip_inbound_job,
+                        "members of the " + state.pool +
+                            " pool keep suspecting that the agent has failed",
+                        state.pool);
+}
+
+void report_undecryptable(const gossip::endpoint& sender) {
+  process_jobs().fail(
+      gossip_key_job,
+      "no installed key matches the messages from " + sender.host, sender.host);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,174 @@
+#include "protocol/health/fleet_diagnosis.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/base/public_text.hpp"
+
+#include <algorithm>
+
+namespace praetor::health {
+namespace {
+
+constexpr const char* doctor_token_advice =
+    "Use a token with operator = \"read\", agent_prefix \"\" "
+    "and node_prefix \"\" { policy = \"read\" }.";
+
+// The text always names its origin, whatever the agent has sent.
+std::string describe_group(const problem_group& group) {
+  auto text = group.problem.what;
+  auto nodes = listed(group.nodes);
+  auto at = text.find(hosts_marker);
+  if (at == std::string::npos)
+    text = nodes + ": " + text;
+  for (; at != std::string::npos;
+       at = text.find(hosts_marker, at + nodes.size()))
+    text.replace(at, hosts_marker.size(), nodes);
+  if (auto minutes = group.problem.seconds / 60; minutes > 1)
+    text += " (for " + std::to_string(minutes) + " minutes)";
+  return printable(text);
+}
+
+// The rules for these jobs have more details than the job's record.
+bool restates(const agent_problem& problem, const finding& known) {
+  if (known.level > problem.level)
+    return false;
+  if (problem.check == "raft-snapshot")
+    return known.what.find("a Raft snapshot") != std::string::npos;
+  if (known.check == "migration")
+    return problem.check.starts_with("migration-");
+  return known.check == problem.check &&
+         (known.check == "rpc" || known.check == "backups" ||
+          known.check == "peering");
+}
+
+const char* advice_for_failed_read(const cluster_facts& facts,
+                                   const std::string& failure) {
+  auto has = [&](const char* text) {
+    return failure.find(text) != std::string::npos;
+  };
+  if (!facts.connection_failure.empty())
+    return "This agent cannot resolve tokens without a server. Use its "
+           "acl.tokens.agent_recovery token, or run doctor on a server.";
+  if (has("primary-dc-down"))
+    return "The primary datacenter cannot be reached to resolve the token. "
+           "Check retry_join_wan or primary_gateways.";
+  if (has("Permission denied") || has("ACL not found") || has("403"))
+    return doctor_token_advice;
+  return "Retry, or run doctor on another server.";
+}
+
+} // namespace
+
+bool means_unreachable(std::string_view error_text) {
+  return error_text.ends_with("No known Consul servers") ||
+         error_text.find("no server can be reached") != std::string_view::npos;
+}
+
+std::string listed(const std::vector<std::string>& names) {
+  constexpr std::size_t names_max = 5;
+  PRAETOR_ASSERT(!names.empty());
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), names_max); ++i)
+    text += (i == 0 ? "" : ", ") + names[i];
+  if (names.size() > names_max)
+    text += " and " + std::to_string(names.size() - names_max) + " more";
+  return text;
+}
+
+finding explain_missing_leader(const cluster_facts& facts) {
+  if (!facts.connection_failure.empty())
+    return {severity::error, "rpc",
+            "This agent cannot reach the servers, so they and the other agents "
+            "were not examined: " +
+                facts.connection_failure,
+            connection_advice};
+  std::string leader;
+  std::size_t servers = 0;
+  std::size_t silent = 0;
+  std::size_t stopped = 0; // unlike a timeout, this rules out a partition
+  for (const auto& agent : facts.agents) {
+    servers += agent.is_server ? 1 : 0;
+    silent += agent.silence.empty() ? 0 : 1;
+    stopped += agent.silence.ends_with("onnection refused") ? 1 : 0;
+    if (agent.is_leader)
+      leader = agent.name;
+  }
+  auto quorum = servers / 2 + 1;
+  auto gossiping = static_cast<std::size_t>(
+      std::ranges::count_if(facts.members, [](const auto& member) {
+        return member.is_server && !member.has_failed;
+      }));
+  const auto* no_leader = "The cluster has no leader and cannot accept writes.";
+  if (leader.empty() && stopped > 0 && servers - stopped < quorum &&
+      gossiping > 0 && gossiping < quorum)
+    return {severity::error, "quorum", no_leader,
+            "Start enough servers to form a quorum. Only if you have confirmed "
+            "on their hosts that they are permanently lost, stop the other "
+            "servers, copy their data directories, and run this command, which "
+            "may lose recent writes: praetor recover DATA_DIR..."};
+  if (leader.empty())
+    leader = facts.reported_leader;
+  if (!leader.empty())
+    return {severity::error, "quorum",
+            "The queried server has no leader, but " + printable(leader) +
+                " has recently reported that it is the leader.",
+            std::string("Run doctor there. ") + connection_advice};
+  if (silent > 0 && servers - silent < quorum)
+    return {severity::error, "quorum",
+            "The queried server has no leader and cannot reach a quorum of "
+            "servers. They may be down, or have a leader without it.",
+            "Run doctor on the other servers. Start them or repair the "
+            "connection. If they are permanently lost, see docs/recovery.md."};
+  return {severity::error, "quorum", no_leader,
+          "Check that a majority of the servers run and can reach one another. "
+          "A new cluster needs bootstrap_expect servers."};
+}
+
+void judge_reports(const cluster_facts& facts, std::vector<finding>& out) {
+  const auto known = out;
+  for (const auto& group : facts.fleet.groups) {
+    const auto& problem = group.problem;
+    if (group.nodes.empty() ||
+        std::ranges::any_of(
+            known, [&](const auto& other) { return restates(problem, other); }))
+      continue;
+    // Any member can write this text, so it must not pass for doctor's own.
+    const bool is_own = std::ranges::count(group.nodes, facts.node) > 0;
+    out.push_back(
+        {problem.level, printable(problem.check), describe_group(group),
+         (is_own ? "" : "The agent suggests: ") + printable(problem.advice)});
+  }
+}
+
+void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
+  auto add = [&](severity level, const std::vector<std::string>& names,
+                 const std::string& reason, const char* advice) {
+    if (!names.empty())
+      out.push_back({level, "unexamined",
+                     "Not examined, because " + reason + ": " +
+                         printable(listed(names)) + ".",
+                     advice});
+  };
+  add(severity::warning, facts.fleet.silent,
+      "their health reports do not arrive",
+      "Run doctor on those hosts. Check that the agent responds, and that it "
+      "can reach the servers' gossip port over TCP.");
+  add(severity::note, facts.fleet.pending, "they have not reported yet",
+      "Run doctor again shortly.");
+  add(severity::note, facts.fleet.older,
+      "they or the queried server run an older release",
+      "Upgrade, or run doctor on those hosts.");
+  add(severity::note, facts.unexamined, "the token may not read them",
+      "Use a token with the policy builtin/global-read-only.");
+  if (facts.fleet.is_filtered)
+    add(severity::warning, {"some agents"}, "the token may not read them",
+        doctor_token_advice);
+  for (const auto& read : facts.rate_limited)
+    out.push_back(
+        {severity::warning, "access", "Failed to read " + read,
+         "Retry, or raise limits.request_limits or limits.rpc_rate."});
+  for (const auto& read : facts.unknown)
+    out.push_back({severity::warning, "access", "Failed to read " + read,
+                   advice_for_failed_read(facts, read)});
+}
+
+} // namespace praetor::health

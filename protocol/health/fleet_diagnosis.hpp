@@ -1,0 +1,15 @@
+#pragma once
+
+// The findings that depend on what the queried agent can see of the others.
+
+#include "protocol/health/diagnosis.hpp"
+
+namespace praetor::health {
+
+finding explain_missing_leader(const cluster_facts& facts);
+/// Adds the agents' own problems, except those that `out` already describes.
+void judge_reports(const cluster_facts& facts, std::vector<finding>& out);
+/// Adds what could not be examined.
+void judge_coverage(const cluster_facts& facts, std::vector<finding>& out);
+
+} // namespace praetor::health
