@@ -7,6 +7,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/consul_probe.hpp"
 #include "actors/gossip/prober_health.hpp"
+#include "actors/gossip/prober_log.hpp"
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/gateway_address.hpp"
 #include "protocol/gossip/memberlist.hpp"
@@ -15,56 +16,6 @@
 
 namespace praetor::actors {
 namespace {
-
-// -- the log ------------------------------------------------------------------
-
-// "serf: ..." and "memberlist: ..." name the part of Consul with that message.
-void write_line(const gossip_prober_state& state, log::level level,
-                const std::string& text) {
-  auto part = text.starts_with("serf:") ? "serf" : "memberlist";
-  log::write(level, "{}.{}.{}: {}", state.log_name, part, state.pool, text);
-}
-
-log::level level_of(gossip::note::level how) {
-  switch (how) {
-  case gossip::note::level::debug:
-    return log::level::debug;
-  case gossip::note::level::info:
-    return log::level::info;
-  case gossip::note::level::warning:
-    return log::level::warn;
-  case gossip::note::level::error:
-    return log::level::error;
-  }
-  return log::level::info;
-}
-
-void log_change(const gossip_prober_state& state,
-                const gossip::member_change& news) {
-  const char* what = nullptr;
-  switch (news.what) {
-  case gossip::change::joined:
-    what = "EventMemberJoin";
-    break;
-  case gossip::change::updated:
-    what = "EventMemberUpdate";
-    break;
-  case gossip::change::leaving:
-    return;
-  case gossip::change::left:
-    what = "EventMemberLeave";
-    break;
-  case gossip::change::failed:
-    what = "EventMemberFailed";
-    break;
-  case gossip::change::reaped:
-    what = "EventMemberReap";
-    break;
-  }
-  write_line(
-      state, log::level::info,
-      fmt::format("serf: {}: {} {}", what, news.who.name, news.who.at.host));
-}
 
 // -- events -------------------------------------------------------------------
 
@@ -92,7 +43,7 @@ void end_join(gossip_prober_state& state, const gossip::join_ended& ended) {
 void on_event(gossip_prober_ptr self, gossip::event& what) {
   auto& state = self->state;
   if (auto* line = std::get_if<gossip::note>(&what))
-    return write_line(state, level_of(line->how), line->text);
+    return log_gossip_line(state, log_level_of(line->how), line->text);
   if (auto* ended = std::get_if<gossip::join_ended>(&what)) {
     if (!start_consul_probe(state, *ended))
       end_join(state, *ended);
@@ -104,7 +55,7 @@ void on_event(gossip_prober_ptr self, gossip::event& what) {
     return;
   }
   if (auto* change = std::get_if<gossip::member_change>(&what))
-    log_change(state, *change);
+    log_member_change(state, *change);
   for (auto& one : state.listeners)
     self->send(one, at::report::value, pool_event{state.pool, what});
 }
@@ -158,7 +109,7 @@ void log_rejection(gossip_prober_state& state, const std::string& message) {
   auto times = std::exchange(state.refused, 0);
   auto many = times > 1 ? fmt::format(" ({} since the last such line)", times)
                         : std::string();
-  write_line(state, log::level::error, "memberlist: " + message + many);
+  log_gossip_line(state, log::level::error, "memberlist: " + message + many);
 }
 
 // For a packet or stream that is sealed with another key, plain text where that
