@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/hcl/hcl.hpp"
+#include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -99,8 +100,8 @@ struct written_rule {
 
 class rule_reader {
 public:
-  rule_reader(const hcl_document& from, rule_syntax syntax)
-      : items_(from.items), syntax_(syntax) {}
+  rule_reader(const std::vector<hcl_item>& items, rule_syntax syntax)
+      : items_(items), syntax_(syntax) {}
 
   result<acl_rules> read() {
     if (syntax_ == rule_syntax::current)
@@ -393,7 +394,10 @@ result<acl_rules> parse_acl_rules(std::string_view text, rule_syntax syntax) {
   auto parsed = parse_hcl(text);
   if (!parsed)
     return unreadable(parsed.failure().text);
-  auto rules = rule_reader(*parsed, syntax).read();
+  auto rules = rule_reader(parsed->items, syntax).read();
+  if (rules)
+    for (const auto& block : default_tenant_blocks(parsed->items))
+      add_restrictions(*rules, rule_reader(block, syntax).read());
   // The management policy's text is replicated state and so cannot gain these
   // rules. Without them, `mesh = "read"` in a second policy would narrow it.
   if (rules && text == management_rules)
@@ -408,7 +412,7 @@ status check_new_rules(std::string_view text) {
   auto parsed = parse_hcl(text);
   if (!parsed)
     return {};
-  rule_reader reader(*parsed, rule_syntax::current);
+  rule_reader reader(parsed->items, rule_syntax::current);
   return reader.read() ? reader.mistake() : status();
 }
 
