@@ -2,6 +2,7 @@
 
 #include "protocol/base/bytes.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_tenants.hpp"
 
 #include <algorithm>
 
@@ -126,11 +127,13 @@ shared_rules_ptr authorizer_pool::compile(storage::token_rules rules,
     return a.size() == b.size() ? a < b : a.size() > b.size();
   });
   texts.erase(std::unique(texts.begin(), texts.end()), texts.end());
-  // The syntax of a policy was checked before it was stored.
   parsed_policies policies;
   for (std::span rest(texts); !rest.empty();) {
     auto count = policies.size() + 1 < policy_layers_max ? 1 : rest.size();
     policies.push_back(parse_policies(rest.first(count)));
+    // A policy from Consul is stored even if its rules cannot be parsed.
+    if (!policies.back()->syntax)
+      return compile({.own = model::deny_everything()}, allows_by_default);
     rest = rest.subspan(count);
   }
   // If a text repeats a rule without a name, the last one decides. So the last

@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
+#include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
@@ -35,6 +36,8 @@ public:
   }
 
   token_rules take(wall_ns expires) {
+    if (has_invalid_rules_)
+      return {{}, model::deny_everything(), expires};
     return {std::move(policies_), std::move(rules_), expires};
   }
 
@@ -60,17 +63,19 @@ private:
         add(*text, model::rule_syntax::current);
   }
 
-  // Rules in the table can be parsed, because they were checked before they
-  // were stored.
+  // Only a legacy token from Consul can have invalid rules.
   void add(std::string_view text, model::rule_syntax syntax) {
     if (auto rules = model::parse_acl_rules(text, syntax))
       merge(rules_, *rules);
+    else
+      has_invalid_rules_ = true;
   }
 
   const acl_table& from_;
   const std::string& datacenter_;
   std::vector<model::acl_policy_ptr> policies_;
   model::acl_rules rules_;
+  bool has_invalid_rules_ = false;
 };
 
 // -- commands ---------------------------------------------------------------
