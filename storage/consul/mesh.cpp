@@ -4,6 +4,7 @@
 #include "protocol/base/ip_address.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
+#include "storage/consul/big_endian.hpp"
 #include "storage/consul/fields.hpp"
 #include "storage/consul/records.hpp"
 
@@ -12,6 +13,20 @@
 
 namespace praetor::storage {
 namespace {
+
+// The encoder of the HTTP layer is not available to storage.
+std::string bytes_as_base64(std::string_view bytes) {
+  constexpr std::string_view digits =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+  std::string text;
+  for (std::size_t start = 0; start < bytes.size(); start += 3) {
+    auto group = bytes.substr(start, 3);
+    auto bits = big_endian(group) << 8 * (3 - group.size());
+    for (std::size_t i = 0; i < 4; ++i)
+      text += i <= group.size() ? digits[bits >> (18 - 6 * i) & 63] : '=';
+  }
+  return text;
+}
 
 // Fields out of a map; what has another type stays as it is.
 struct map_reader {
@@ -54,6 +69,12 @@ struct map_reader {
     auto share = one.real() * 100;
     if (std::abs(share) <= model::whole_traffic)
       x.hundredths = static_cast<int>(std::lround(share));
+  }
+  // Go's []byte is raw in a snapshot, and base64 in JSON and in our model.
+  static void read(const value& one, model::jwks_trusted_ca& x) {
+    map_reader inner{one};
+    describe(inner, x);
+    x.inline_bytes = bytes_as_base64(x.inline_bytes);
   }
   template <class T>
   static void read(const value& one, std::vector<T>& x) {

@@ -1,6 +1,6 @@
 #include "storage/consul/records.hpp"
 
-#include "protocol/base/assert.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/later_json.hpp"
@@ -155,6 +155,9 @@ std::string consul_lean_json(const value& from) {
 std::string consul_upstreams(const value& proxy) {
   std::string out;
   for (auto& one : proxy.items("Upstreams")) {
+    // Consul derives these from config entries, as praetor does.
+    if (one.flag("CentrallyConfigured"))
+      continue;
     upstream_importer importer{one, {}};
     const model::upstream fields;
     describe(importer, fields);
@@ -176,13 +179,13 @@ struct go_time {
 };
 
 // Go's time.MarshalBinary: a version, seconds since the year 1, nanoseconds,
-// and the minutes of a zone that do not matter here.
+// and the offset of a zone, which has one more byte in version 2.
 std::optional<go_time> read_time(const value& from, std::string_view name) {
   constexpr std::size_t size = 1 + 8 + 4 + 2;
   constexpr std::int64_t until_1970 = 62'135'596'800;
   constexpr std::int64_t year_9999 = 315'537'897'600;
   auto bytes = from.text(name);
-  if (bytes.size() != size)
+  if (bytes.size() != size && bytes.size() != size + 1)
     return std::nullopt;
   auto number = [&](std::size_t first, std::size_t count) {
     std::uint64_t out = 0;
@@ -190,7 +193,6 @@ std::optional<go_time> read_time(const value& from, std::string_view name) {
       out = out << 8 | static_cast<unsigned char>(bytes[i]);
     return out;
   };
-  PRAETOR_ASSERT(bytes.size() == size);
   auto seconds = static_cast<std::int64_t>(number(1, 8));
   auto fraction = static_cast<std::uint32_t>(number(9, 4));
   if (seconds <= 0 || seconds >= year_9999 || fraction >= 1'000'000'000)
@@ -247,6 +249,12 @@ model::service consul_service(const std::string& node, const value& from) {
 model::check consul_check(const value& from) {
   auto check = consul_record<model::check>(from);
   import_extras(part(from, "Definition"), check.definition.edit()->later_json);
+  auto duration = [&](const char* name) {
+    auto parsed = parse_duration(from.text(name));
+    return parsed ? *parsed : span{};
+  };
+  set_check_timing(check, duration("Interval"), duration("Timeout"));
+  set_exposed_port(check, small_number(from, "ExposedPort"));
   return check;
 }
 
