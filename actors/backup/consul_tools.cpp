@@ -1,5 +1,6 @@
 #include "actors/backup/consul_tools.hpp"
 
+#include "http/records/migration/consul_json.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
 #include "storage/consul/msgpack_writer.hpp"
 
@@ -42,11 +43,11 @@ void put_json(storage::msgpack_writer& to, const boost::json::value& from,
 const storage::consul_tools& consul_tools() {
   static const storage::consul_tools tools{
       [](std::string_view text, bool is_typed) {
-        boost::json::error_code failed;
-        auto value = boost::json::parse(text, failed);
+        auto value = http::parse_consul_json(text);
         std::string out;
         storage::msgpack_writer to(out);
-        put_json(to, failed ? boost::json::value() : value, is_typed);
+        put_json(to, value ? *std::move(value) : boost::json::value(),
+                 is_typed);
         return out;
       },
       http::sha256};

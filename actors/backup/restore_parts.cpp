@@ -15,6 +15,7 @@ struct part_job {
   model::stamp when;
   std::size_t next = 0;
   std::string report; // JSON, once all is done
+  std::vector<std::string> findings;
   bool pretty = false;
   caf::typed_response_promise<http::rendered_ptr> promise;
 };
@@ -30,7 +31,8 @@ void give_up(const part_job_ptr& job, const std::string& cause) {
 
 void go_on(snapshot_archiver_ptr self, const part_job_ptr& job) {
   if (job->next == job->waiting.size()) {
-    job->promise.deliver(http::json_reply(std::move(job->report), job->pretty));
+    job->promise.deliver(with_findings(
+        *http::json_reply(std::move(job->report), job->pretty), job->findings));
     return;
   }
   submit_restore(self, std::move(job->waiting[job->next]), job->when,
@@ -119,6 +121,7 @@ restore_parts(snapshot_archiver_ptr self, const part_request& asked,
   auto job = std::make_shared<part_job>();
   job->promise = self->make_response_promise<http::rendered_ptr>();
   job->pretty = asked.pretty;
+  job->findings = archive.findings;
   auto promise = job->promise;
   auto features = self->state.parts.cluster_state->gossip.features();
   if (auto refused = plan_parts(asked, archive, features, *job))

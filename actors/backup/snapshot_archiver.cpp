@@ -61,6 +61,7 @@ struct restoring {
   std::string id;
   std::unique_ptr<restore_spool> spool;
   std::string left_out; // reported to the client
+  std::vector<std::string> findings;
   std::uint64_t next = 0;
   model::stamp when;
   caf::typed_response_promise<http::rendered_ptr> promise;
@@ -93,7 +94,7 @@ void finish(const restoring_ptr& job) {
               job->left_out);
     answer->headers.push_back({left_out_header, job->left_out});
   }
-  job->promise.deliver(http::rendered_ptr(std::move(answer)));
+  job->promise.deliver(with_findings(*answer, job->findings));
 }
 
 void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
@@ -192,6 +193,7 @@ restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
   job->spool = std::make_unique<restore_spool>(std::move(archive.state),
                                                *parts.disk, parts.data_dir);
   job->left_out = std::move(archive.left_out);
+  job->findings = std::move(archive.findings);
   job->when = given.when;
   job->promise = promise;
   spool_next(self, job);

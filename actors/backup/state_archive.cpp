@@ -1,7 +1,10 @@
 #include "actors/backup/state_archive.hpp"
 
 #include "actors/backup/consul_tools.hpp"
+#include "actors/backup/state_assessment.hpp"
 #include "actors/base/host_limits.hpp"
+#include "actors/base/log_line.hpp"
+#include "http/json/write.hpp"
 #include "http/transfer_step.hpp"
 #include "storage/consul/archive_writer.hpp"
 #include "storage/state/history/read_intact.hpp"
@@ -144,8 +147,33 @@ result<opened_archive> archive_decoder::finish() {
   auto imported = consul_.finish();
   if (!imported)
     return imported.failure();
+  auto findings = assess_import(*imported);
   return opened_archive{*std::move(facts), std::move(imported->made),
-                        listing(imported->left_out)};
+                        listing(imported->left_out), std::move(findings)};
+}
+
+http::rendered_ptr with_findings(const http::rendered& response,
+                                 const std::vector<std::string>& findings) {
+  constexpr std::size_t header_bytes_max = 24 << 10;
+  std::string list;
+  http::json_writer json(list);
+  json.begin_array();
+  std::size_t omitted = 0;
+  for (const auto& finding : findings) {
+    log::warn("agent.snapshot: unsupported record in the snapshot: {}",
+              finding);
+    if (list.size() < header_bytes_max)
+      json.string(finding);
+    else
+      ++omitted;
+  }
+  if (omitted > 0)
+    json.string(std::to_string(omitted) + " more are in the leader's log");
+  json.end_array();
+  auto extended = std::make_shared<http::rendered>(response);
+  if (!findings.empty())
+    extended->headers.push_back({"X-Praetor-Findings", list});
+  return extended;
 }
 
 } // namespace praetor::actors

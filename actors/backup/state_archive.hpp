@@ -4,6 +4,7 @@
 // Consul's. Neither direction holds the archive in memory.
 
 #include "http/records/operator/snapshot_archive.hpp"
+#include "http/rendered.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/codec.hpp"
 
@@ -43,7 +44,13 @@ struct opened_archive {
   http::archive_facts facts;
   storage::state state;
   std::string left_out; // records of the archive that praetor does not support
+  /// The records of Consul that praetor skips, changes or cannot honor.
+  std::vector<std::string> findings;
 };
+
+/// Logs the findings, and adds as many as fit to a header of the response.
+http::rendered_ptr with_findings(const http::rendered& response,
+                                 const std::vector<std::string>& findings);
 
 class archive_decoder {
 public:

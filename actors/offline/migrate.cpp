@@ -4,6 +4,7 @@
 #include "actors/offline/migrate.hpp"
 
 #include "actors/agent/local_store.hpp"
+#include "actors/backup/state_assessment.hpp"
 #include "actors/gossip/token_mode_file.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "actors/offline/new_server.hpp"
@@ -33,6 +34,8 @@ void describe(const consul_server& server, std::ostream& out) {
         << counted(server.voters, "voting server", "voting servers") << "\n";
   for (auto& [name, count] : server.state.left_out)
     out << "  skipped unsupported records: " << name << " (" << count << ")\n";
+  for (const auto& finding : assess_import(server.state))
+    out << "  warning: " << finding << "\n";
   for (auto& why : server.damaged)
     out << "  skipped a damaged snapshot, using an older one and the log: "
         << why << "\n";

@@ -17,6 +17,12 @@ model::acl_token consul_token(const value& from) {
   return out;
 }
 
+bool has_unreadable_expiry(const value& token) {
+  constexpr const char* field = "ExpirationTime";
+  return is_there(token, field) && consul_time(token, field).empty() &&
+         token.text(field) != go_binary_time(0, 0);
+}
+
 model::acl_policy consul_policy(const value& from) {
   return consul_record<model::acl_policy>(from);
 }

@@ -19,7 +19,7 @@ inline std::vector<std::string> texts(const value& from,
                                       std::string_view name) {
   std::vector<std::string> out;
   for (auto& one : from.items(name))
-    if (auto* text = std::get_if<std::string>(&one.content))
+    if (auto* text = one.read_as<std::string>())
       out.push_back(*text);
   return out;
 }
@@ -35,7 +35,7 @@ inline std::optional<model::string_map> text_map(const value& from,
     return std::nullopt;
   model::string_map out;
   for (auto& [key, one] : from.members(name))
-    if (auto* text = std::get_if<std::string>(&one.content))
+    if (auto* text = one.read_as<std::string>())
       out[key] = *text;
   return out;
 }

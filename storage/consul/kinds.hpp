@@ -45,6 +45,7 @@ enum class consul_kind : std::uint8_t {
   virtual_ip = 32,
   free_virtual_ip = 33,
   service_kind = 34,
+  peering = 35,
   log_checkpoint = 41, // only in the log
   census = 44,
 };

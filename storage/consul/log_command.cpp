@@ -199,20 +199,20 @@ maybe_command intention_command(const value& request) {
 }
 
 maybe_command intentions_command(const value& record, bool removes,
-                                 left_out_counts& left_out) {
+                                 consul_state& report) {
   model::intentions_set made;
   made.destination = consul_intentions_destination(record);
   if (removes)
     return in_mesh(made);
-  for (auto& one : consul_service_intentions(record))
+  for (auto& one : consul_service_intentions(record, report.findings))
     if (one && fault_of(*one).empty())
       made.all.push_back(*std::move(one));
     else
-      ++left_out[intricate_intentions];
+      ++report.left_out[intricate_intentions];
   return in_mesh(made);
 }
 
-maybe_command entry_command(const value& record, left_out_counts& left_out) {
+maybe_command entry_command(const value& record, consul_state& report) {
   auto what = consul_entry_operation(record);
   // The index of a status update counts for the next check-and-set.
   if (what == "upsert-with-status-cas")
@@ -221,8 +221,8 @@ maybe_command entry_command(const value& record, left_out_counts& left_out) {
   if (!removes && what != "upsert" && what != "upsert-cas")
     return std::nullopt;
   if (consul_entry_kind(record) == "service-intentions")
-    return intentions_command(record, removes, left_out);
-  auto made = consul_config_entry(record);
+    return intentions_command(record, removes, report);
+  auto made = consul_config_entry(record, report.findings);
   if (!made)
     return std::nullopt;
   auto kind = kind_of(*made);
@@ -237,9 +237,8 @@ maybe_command entry_command(const value& record, left_out_counts& left_out) {
 
 } // namespace
 
-std::optional<model::command> consul_command(consul_kind kind,
-                                             const value& request,
-                                             left_out_counts& left_out) {
+std::optional<model::command>
+consul_command(consul_kind kind, const value& request, consul_state& report) {
   switch (kind) {
   case consul_kind::registration:
     return register_command(request);
@@ -264,7 +263,7 @@ std::optional<model::command> consul_command(consul_kind kind,
   case consul_kind::intention:
     return intention_command(request);
   case consul_kind::config_entry:
-    return entry_command(request, left_out);
+    return entry_command(request, report);
   default:
     return std::nullopt;
   }

@@ -7,15 +7,16 @@
 #include "protocol/model/command.hpp"
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/msgpack.hpp"
+#include "storage/consul/state.hpp"
 
 #include <optional>
 
 namespace praetor::storage {
 
 /// Nothing when a state of ours has no place for what the command changes.
-/// `left_out` counts parts of a command that have none either.
+/// `report` gets the parts of a command that have none either.
 std::optional<model::command> consul_command(consul_kind kind,
                                              const msgpack_value& request,
-                                             left_out_counts& left_out);
+                                             consul_state& report);
 
 } // namespace praetor::storage

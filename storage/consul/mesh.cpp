@@ -4,6 +4,7 @@
 #include "protocol/base/ip_address.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
+#include "protocol/model/stored_fields.hpp"
 #include "storage/consul/big_endian.hpp"
 #include "storage/consul/fields.hpp"
 #include "storage/consul/records.hpp"
@@ -39,17 +40,17 @@ struct map_reader {
   }
 
   static void read(const value& one, std::string& x) {
-    if (auto* text = std::get_if<std::string>(&one.content))
+    if (auto* text = one.read_as<std::string>())
       x = *text;
   }
   static void read(const value& one, bool& x) {
-    if (auto* flag = std::get_if<bool>(&one.content))
+    if (auto* flag = one.read_as<bool>())
       x = *flag;
   }
   static std::int64_t whole(const value& one) {
-    if (auto* number = std::get_if<std::int64_t>(&one.content))
+    if (auto* number = one.read_as<std::int64_t>())
       return *number;
-    auto* number = std::get_if<std::uint64_t>(&one.content);
+    auto* number = one.read_as<std::uint64_t>();
     return number ? static_cast<std::int64_t>(*number) : 0;
   }
   static void read(const value& one, int& x) {
@@ -99,7 +100,7 @@ struct map_reader {
 
 // Some of Consul's records are bytes that hold another record.
 std::optional<value> unwrapped(const value& one) {
-  auto* bytes = std::get_if<std::string>(&one.content);
+  auto* bytes = one.read_as<std::string>();
   if (!bytes)
     return one;
   std::string_view left = *bytes;
@@ -134,25 +135,43 @@ std::optional<entry_record> entry_record_of(const value& from) {
   return entry_record{*name, left};
 }
 
-std::optional<model::intention>
-intention_of(const value& entry, const value& source, std::size_t position) {
-  if (!source.text("SamenessGroup").empty())
-    return std::nullopt;
+// The JSON comes from a copy, so that only known fields count as read.
+template <class Fields>
+void read_stored_json(const value& from, model::stored_json<Fields>& stored) {
+  stored.text = consul_lean_json(value(from));
+  Fields known;
+  map_reader::read(from, known);
+}
+
+// No service here can match such a source.
+bool is_in_other_tenant(const value& source) {
+  auto partition = source.text("Partition");
+  auto name_space = source.text("Namespace");
+  return (!partition.empty() && partition != model::default_partition) ||
+         (!name_space.empty() && name_space != model::default_namespace &&
+          name_space != model::any_service);
+}
+
+model::intention intention_of(const value& entry, const value& source,
+                              std::size_t position) {
   model::intention made;
-  if (auto* all = source.find("Permissions"))
-    made.permissions_json.text = consul_lean_json(*all);
-  if (auto* token = entry.find("JWT"))
-    made.token_json.text = consul_lean_json(*token);
+  read_stored_json(part(source, "Permissions"), made.permissions_json);
+  read_stored_json(part(entry, "JWT"), made.token_json);
   made.source = {source.text("Namespace"), source.text("Name")};
   auto peer = source.text("Peer");
   if (!peer.empty())
     made.source.name_space = model::peer_namespace(peer);
   made.destination = {entry.text("Namespace"), entry.text("Name")};
   made.id = source.text("LegacyID");
+  std::string wildcards;
+  if (made.source.name_space == model::any_service)
+    wildcards += "\nfrom any namespace";
+  if (made.destination.name_space == model::any_service)
+    wildcards += "\nto any namespace";
   if (made.id.empty())
-    made.id =
-        uuid_from("intention\n" + made.source.name + "\n" +
-                  made.destination.name + (peer.empty() ? "" : "\n" + peer));
+    made.id = uuid_from("intention\n" + made.source.name + "\n" +
+                        made.destination.name +
+                        (peer.empty() ? "" : "\n" + peer) + wildcards);
   made.description = source.text("Description");
   made.source_type = source.text("Type");
   made.action = source.text("Action");
@@ -195,14 +214,63 @@ std::string consul_entry_operation(const value& from) {
 }
 
 std::vector<std::optional<model::intention>>
-consul_service_intentions(const value& from) {
+consul_service_intentions(const value& from, finding_list& findings) {
   auto entry = consul_entry_fields(from);
   if (!entry)
     return {std::nullopt};
   std::vector<std::optional<model::intention>> out;
-  for (auto& source : entry->items("Sources"))
-    out.push_back(intention_of(*entry, source, out.size()));
+  const auto& sources = entry->items("Sources");
+  if (sources.empty())
+    return out;
+  std::set<std::string> local_names;
+  for (const auto& source : sources) {
+    out.emplace_back(intention_of(*entry, source, out.size()));
+    if (source.text("SamenessGroup").empty() && source.text("Peer").empty() &&
+        !is_in_other_tenant(source))
+      local_names.insert(source.text("Name"));
+  }
+  part(*entry, "Sources").was_read = true; // each is examined below
+  auto lost_in_entry = lost_fields(*entry);
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    auto& intention = *out[i];
+    bool has_group = !sources[i].text("SamenessGroup").empty();
+    auto fault = has_group ? model::no_sameness_groups : fault_of(intention);
+    if (fault.empty())
+      fault = lost_in_entry.empty() ? lost_fields(sources[i]) : lost_in_entry;
+    // A group includes this cluster, but a local source takes precedence.
+    bool is_safe_to_skip =
+        has_group &&
+        ((intention.action == "allow" && intention.token_json.empty()) ||
+         !local_names.insert(intention.source.name).second);
+    if (is_in_other_tenant(sources[i]) || is_safe_to_skip) {
+      findings.add(intention_label(intention),
+                   "skipped, because its source is in a sameness group or in "
+                   "another namespace or partition");
+      out[i].reset();
+    } else if (!fault.empty()) {
+      out[i] = as_denial(intention, fault, findings);
+    }
+  }
   return out;
+}
+
+std::string intention_label(const model::intention& intention) {
+  return "intention " + intention.source.name + " => " +
+         intention.destination.name;
+}
+
+model::intention as_denial(const model::intention& original,
+                           const std::string& cause, finding_list& findings) {
+  findings.add(intention_label(original), "replaced by a denial: " + cause);
+  return {.id = original.id,
+          .source = original.source,
+          .destination = original.destination,
+          .source_type = "consul",
+          .action = "deny",
+          .created_at = original.created_at,
+          .updated_at = original.updated_at,
+          .created = original.created,
+          .modified = original.modified};
 }
 
 model::intention_end consul_intentions_destination(const value& from) {
@@ -214,7 +282,8 @@ model::intention_end consul_intentions_destination(const value& from) {
   return made.destination;
 }
 
-std::optional<model::config_entry> consul_config_entry(const value& from) {
+std::optional<model::config_entry> consul_config_entry(const value& from,
+                                                       finding_list& findings) {
   auto record = entry_record_of(from);
   auto kind = record ? model::entry_kind_named(record->kind) : std::nullopt;
   auto entry = kind ? record->entry() : std::nullopt;
@@ -228,6 +297,8 @@ std::optional<model::config_entry> consul_config_entry(const value& from) {
   map_reader::read(part(*entry, "Meta"), made.meta);
   take_indexes(made, *entry);
   normalize(made);
+  if (auto lost = lost_fields(*entry); !lost.empty())
+    findings.add("config entry " + record->kind + "/" + made.name, lost);
   return made;
 }
 

@@ -45,8 +45,6 @@ public:
   const char* why() const { return why_; }
 
   std::optional<msgpack_value> value(int depth) {
-    if (depth > msgpack_depth_max)
-      return refuse("containers nest too deeply");
     auto tag = number(1);
     if (!tag)
       return std::nullopt;
@@ -193,9 +191,20 @@ private:
     return msgpack_value{binary_time(std::get<std::string>(bytes->content))};
   }
 
+  // Nested containers only add to the count, so the recursion ends here.
+  std::optional<msgpack_value> skip(std::uint64_t count, int depth) {
+    unskipped_ += count;
+    for (; depth == msgpack_depth_max && unskipped_ > 0; --unskipped_)
+      if (!value(depth + 1))
+        return std::nullopt;
+    return msgpack_value{.is_skipped = true};
+  }
+
   // An item takes a byte at least, so a size that lies ends the reading
   // before it costs memory.
   std::optional<msgpack_value> list(std::uint64_t size, int depth) {
+    if (depth >= msgpack_depth_max)
+      return skip(size, depth);
     msgpack_value::list out;
     for (; size > 0; --size) {
       auto one = value(depth + 1);
@@ -207,6 +216,8 @@ private:
   }
 
   std::optional<msgpack_value> map(std::uint64_t size, int depth) {
+    if (depth >= msgpack_depth_max)
+      return skip(2 * size, depth);
     msgpack_value::map out;
     for (; size > 0; --size) {
       auto key = value(depth + 1);
@@ -224,9 +235,20 @@ private:
 
   std::string_view rest_;
   const char* why_ = "";
+  std::uint64_t unskipped_ = 0;
 };
 
 } // namespace
+
+bool msgpack_value::is_zero() const {
+  auto is_blank = []<class T>(const T& held) {
+    if constexpr (requires { held.empty(); })
+      return held.empty();
+    else
+      return held == T{};
+  };
+  return std::visit(is_blank, content);
+}
 
 const msgpack_value* msgpack_value::find(std::string_view name) const {
   for (auto& [key, value] : members())
@@ -237,7 +259,7 @@ const msgpack_value* msgpack_value::find(std::string_view name) const {
 
 std::string msgpack_value::text(std::string_view name) const {
   auto* found = find(name);
-  auto* text = found ? std::get_if<std::string>(&found->content) : nullptr;
+  auto* text = found ? found->read_as<std::string>() : nullptr;
   return text ? *text : std::string();
 }
 
@@ -245,9 +267,9 @@ std::uint64_t msgpack_value::number(std::string_view name) const {
   auto* found = find(name);
   if (!found)
     return 0;
-  if (auto* plain = std::get_if<std::uint64_t>(&found->content))
+  if (auto* plain = found->read_as<std::uint64_t>())
     return *plain;
-  auto* wide = std::get_if<std::int64_t>(&found->content);
+  auto* wide = found->read_as<std::int64_t>();
   return wide && *wide > 0 ? static_cast<std::uint64_t>(*wide) : 0;
 }
 
@@ -255,9 +277,9 @@ std::int64_t msgpack_value::whole(std::string_view name) const {
   auto* found = find(name);
   if (!found)
     return 0;
-  if (auto* wide = std::get_if<std::int64_t>(&found->content))
+  if (auto* wide = found->read_as<std::int64_t>())
     return *wide;
-  auto* plain = std::get_if<std::uint64_t>(&found->content);
+  auto* plain = found->read_as<std::uint64_t>();
   return plain && *plain <= INT64_MAX ? static_cast<std::int64_t>(*plain) : 0;
 }
 
@@ -267,17 +289,17 @@ double msgpack_value::real(std::string_view name) const {
 }
 
 double msgpack_value::real() const {
-  if (auto* plain = std::get_if<double>(&content))
+  if (auto* plain = read_as<double>())
     return *plain;
-  if (auto* whole = std::get_if<std::int64_t>(&content))
+  if (auto* whole = read_as<std::int64_t>())
     return static_cast<double>(*whole);
-  auto* natural = std::get_if<std::uint64_t>(&content);
+  auto* natural = read_as<std::uint64_t>();
   return natural ? static_cast<double>(*natural) : 0;
 }
 
 bool msgpack_value::flag(std::string_view name) const {
   auto* found = find(name);
-  auto* flag = found ? std::get_if<bool>(&found->content) : nullptr;
+  auto* flag = found ? found->read_as<bool>() : nullptr;
   return flag && *flag;
 }
 

@@ -16,7 +16,7 @@
 namespace praetor::storage {
 
 /// Containers within containers. Consul's records have six; the free-form
-/// configuration of a proxy may have some more.
+/// configuration of a proxy may have some more. Deeper values are skipped.
 inline constexpr int msgpack_depth_max = 64;
 
 struct msgpack_value {
@@ -27,7 +27,17 @@ struct msgpack_value {
   std::variant<std::monostate, bool, std::uint64_t, std::int64_t, double,
                std::string, list, map>
       content;
+  /// The value was nested too deeply, and reads as null.
+  bool is_skipped = false;
+  /// Set by the accessors of scalars, so that a decoder can find the fields
+  /// that it has lost. A value must therefore stay on one thread.
+  mutable bool was_read = false;
 
+  /// The content, if it has this scalar type.
+  template <class Scalar>
+  const Scalar* read_as() const;
+  /// Whether this is Go's zero value, or an empty container.
+  bool is_zero() const;
   bool is_null() const { return content.index() == 0; }
   /// The member of that name, or null when there is none.
   const msgpack_value* find(std::string_view name) const;
@@ -48,6 +58,14 @@ struct msgpack_value {
 // Makes Clang define the destructor now. It cannot while it instantiates a pair
 // of `map`, which is incomplete at that point.
 static_assert(noexcept(msgpack_value{}));
+
+template <class Scalar>
+const Scalar* msgpack_value::read_as() const {
+  const auto* scalar = std::get_if<Scalar>(&content);
+  if (scalar)
+    was_read = true;
+  return scalar;
+}
 
 /// Reads one value and moves `bytes` behind it.
 result<msgpack_value> read_msgpack(std::string_view& bytes);

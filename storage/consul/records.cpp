@@ -17,7 +17,6 @@ namespace {
 // -- free-form parts of a proxy, as compact JSON -----------------------------
 
 void write_json(std::string& out, const value& from, bool is_lean = false);
-bool is_empty(const value& one);
 
 struct json_of {
   std::string& out;
@@ -47,7 +46,7 @@ struct json_of {
   void operator()(const value::map& all) const {
     std::map<std::string_view, const value*> sorted;
     for (auto& [key, one] : all)
-      if (!is_lean || !is_empty(one))
+      if (!is_lean || !one.is_zero())
         sorted[key] = &one;
     out += '{';
     for (auto& [key, one] : sorted) {
@@ -62,17 +61,9 @@ struct json_of {
 };
 
 void write_json(std::string& out, const value& from, bool is_lean) {
+  if (!from.is_null()) // the null of absent members is shared between threads
+    from.was_read = true;
   std::visit(json_of{out, is_lean}, from.content);
-}
-
-bool is_empty(const value& one) {
-  auto is_blank = []<class T>(const T& content) {
-    if constexpr (requires { content.empty(); })
-      return content.empty();
-    else
-      return content == T{};
-  };
-  return std::visit(is_blank, one.content);
 }
 
 // The named members that say anything, in that order.
@@ -81,7 +72,7 @@ std::string json_object(const value& from,
   std::string out = "{";
   for (auto* name : names) {
     auto& one = part(from, name);
-    if (is_empty(one))
+    if (one.is_zero())
       continue;
     if (out.size() > 1)
       out += ',';
@@ -105,7 +96,7 @@ struct upstream_importer {
   template <class T>
   void field(const char* name, const T&, model::blank empty) {
     const auto& member = part(from, name);
-    if (empty == model::blank::shown || !is_empty(member))
+    if (empty == model::blank::shown || !member.is_zero())
       add(name, consul_json(member));
   }
   void field(const char* name, const model::mesh_gateway_choice&,
@@ -147,7 +138,7 @@ std::string consul_json(const value& from) {
 
 std::string consul_lean_json(const value& from) {
   std::string out;
-  if (!is_empty(from))
+  if (!from.is_zero())
     write_json(out, from, true);
   return out;
 }

@@ -26,6 +26,8 @@ consul_coordinate(const msgpack_value& from);
 /// Tokens of the old interface may have no accessor yet: they get one that
 /// follows from their secret.
 model::acl_token consul_token(const msgpack_value& from);
+/// Such a token must not be imported, because it would never expire.
+bool has_unreadable_expiry(const msgpack_value& token);
 model::acl_policy consul_policy(const msgpack_value& from);
 model::acl_role consul_role(const msgpack_value& from);
 model::acl_binding_rule consul_binding_rule(const msgpack_value& from);

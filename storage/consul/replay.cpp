@@ -60,7 +60,10 @@ status consul_replay::apply(log_index at, std::string_view command) {
                     "start Consul again, and migrate its state with \"consul "
                     "snapshot save\" and \"praetor snapshot restore\"");
   PRAETOR_ASSERT(at.value > state.applied);
-  auto ours = consul_command(kind, *request, made_.left_out);
+  auto ours = consul_command(kind, *request, made_);
+  if (has_skipped_value(*request))
+    made_.findings.add("log entry " + std::to_string(at.value),
+                       "skipped a value that is nested too deeply");
   if (kind == consul_kind::authority_root) {
     authority_.apply(at.value, *request);
   } else if (ours) {

@@ -1,5 +1,6 @@
 #include "storage/consul/scope.hpp"
 
+#include "storage/consul/fields.hpp"
 #include "storage/consul/mesh.hpp"
 
 #include <algorithm>
@@ -43,7 +44,22 @@ const char* foreign_scope(consul_kind kind, const msgpack_value& record) {
   if (kind != consul_kind::config_entry)
     return scope_within(record);
   auto entry = consul_entry_fields(record);
+  // Intentions for all namespaces also protect the default one.
+  if (entry && entry->text("Namespace") == model::any_service)
+    return scope_within(
+        {msgpack_value::map{{"Partition", part(*entry, "Partition")}}});
   return entry ? scope_within(*entry) : nullptr;
+}
+
+std::string tenant_label(const msgpack_value& record) {
+  auto entry = consul_entry_fields(record);
+  for (const auto* holder :
+       {entry ? &*entry : &record, &part(record, "Service")})
+    for (auto [field, label] :
+         {std::pair("Partition", "partition "), {"Namespace", "namespace "}})
+      if (auto name = holder->text(field); !name.empty() && name != "default")
+        return label + name;
+  return {};
 }
 
 } // namespace praetor::storage

@@ -12,4 +12,7 @@ namespace praetor::storage {
 /// skipped, or null if it belongs to the local default namespace.
 const char* foreign_scope(consul_kind kind, const msgpack_value& record);
 
+/// For example, "namespace team". Empty if the record names no other tenant.
+std::string tenant_label(const msgpack_value& record);
+
 } // namespace praetor::storage

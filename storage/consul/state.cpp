@@ -7,6 +7,7 @@
 #include "storage/consul/records.hpp"
 #include "storage/consul/scope.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
+#include "storage/state/migration/import.hpp"
 
 #include <algorithm>
 
@@ -23,20 +24,26 @@ error corrupt_archive(const std::string& why) {
 // to know the newest change of every kind before.
 class consul_state_decoder::importer {
 public:
+  explicit importer(import_purpose purpose) : purpose_(purpose) {}
+
   void read(unsigned number, const msgpack_value& record) {
     auto kind = static_cast<consul_kind>(number);
     if (kind == consul_kind::system_metadata &&
         record.text("Key") == "intention-format")
       out_.has_intention_entries = record.text("Value") == "config-entry";
-    if (const auto* scope = foreign_scope(kind, record))
+    if (const auto* scope = foreign_scope(kind, record)) {
       leave_out(scope);
-    else if (!is_consul_bookkeeping(kind))
+      if (auto tenant = tenant_label(record); !tenant.empty())
+        out_.findings.add(tenant, "skipped, as a Consul Enterprise feature");
+    } else if (!is_consul_bookkeeping(kind)) {
       take(number, record);
+    }
   }
 
   result<consul_state> finish(modify_index last_index) {
     raise(newest_, last_index);
     auto& made = out_.made;
+    finish_acls();
     raise_newest();
     PRAETOR_ASSERT(made.applied == 0);
     made.applied = newest_;
@@ -50,34 +57,52 @@ public:
   }
 
 private:
+  using change_kind = model::change_kind;
+
+  bool is_live() const { return purpose_ != import_purpose::restore; }
+
+  status check_size(change_kind kind, const void* record) const {
+    return is_live() ? check_importable(kind, record) : status();
+  }
+
+  bool skips(const std::string& label, const status& usable) {
+    if (!usable)
+      out_.findings.add(label, "skipped: " + usable.failure().text);
+    return !usable;
+  }
+
+  void report_lost_fields(const std::string& label, const value& record) {
+    if (auto lost = lost_fields(record); !lost.empty())
+      out_.findings.add(label, lost);
+  }
+
   void take(unsigned kind, const msgpack_value& record) {
     switch (static_cast<consul_kind>(kind)) {
     case consul_kind::registration:
       return take_registration(record);
     case consul_kind::kv:
-      return collect(keys_, consul_key(record), keys_changed_);
+      return take_key(record);
     case consul_kind::tombstone:
       tombstones_[record.text("Key")] = record.number("ModifyIndex");
       raise(keys_changed_, record.number("ModifyIndex"));
       return;
     case consul_kind::session:
-      return collect(sessions_, consul_session(record), indexes_.sessions);
+      collect(sessions_, consul_session(record), indexes_.sessions);
+      return report_lost_fields("session of " + record.text("Node"), record);
     case consul_kind::prepared_query:
-      return collect(queries_, consul_query(record), queries_changed_);
+      return take_query(record);
     case consul_kind::autopilot:
       take_autopilot(consul_autopilot(record));
-      return;
+      return report_lost_fields("Autopilot configuration", record);
     case consul_kind::coordinates:
       for (auto& one : record.elements())
         if (auto made = consul_coordinate(one))
           coordinates_.push_back(*std::move(made));
       return;
-    case consul_kind::intention: {
-      auto made = consul_intention(record);
-      if (made.id.empty() || !fault_of(made).empty())
-        break;
-      return collect(intentions_, std::move(made), mesh_.intentions);
-    }
+    case consul_kind::intention:
+      if (take_intention(consul_intention(record)))
+        return;
+      break;
     case consul_kind::authority_root:
       has_ca_root_ = true;
       authority_.take_root(record);
@@ -102,10 +127,47 @@ private:
       if (record.members("ChunkMap").empty())
         return;
       break;
+    case consul_kind::peering:
+      out_.findings.add("peering " + record.text("Name"),
+                        "skipped; establish it again");
+      break;
     default:
       return take_access(kind, record);
     }
     leave_out(name_of_consul_kind(kind));
+  }
+
+  void take_key(const msgpack_value& record) {
+    auto entry = consul_key(record);
+    auto label = "key " + entry.key;
+    report_lost_fields(label, record);
+    // The assessment reports long names.
+    if (!skips(label, check_size(change_kind::key, &entry)) &&
+        (purpose_ != import_purpose::migration_without_keys ||
+         entry.key.size() > model::kv_key_bytes_max))
+      collect(keys_, std::move(entry), keys_changed_);
+  }
+
+  void take_query(const msgpack_value& record) {
+    auto query = consul_query(record);
+    auto label = "prepared query " + query.id + " (" + query.name + ")";
+    report_lost_fields(label, record);
+    if (!skips(label, model::check_template(query)) &&
+        !skips(label, check_size(change_kind::query, &query)))
+      collect(queries_, std::move(query), queries_changed_);
+  }
+
+  bool take_intention(model::intention intention) {
+    auto fits = check_size(change_kind::intention, &intention);
+    auto fault = fits ? fault_of(intention) : fits.failure().text;
+    if (!fault.empty())
+      intention = as_denial(intention, fault, out_.findings);
+    // If even the denial is invalid, its names match no service.
+    if (intention.id.empty() || !fault_of(intention).empty() ||
+        !check_size(change_kind::intention, &intention))
+      return false;
+    collect(intentions_, std::move(intention), mesh_.intentions);
+    return true;
   }
 
   void take_autopilot(model::autopilot_config made) {
@@ -119,15 +181,17 @@ private:
     if (kind == "bound-api-gateway") // derived from the gateway and its routes
       return;
     if (kind == "service-intentions") {
-      for (auto& one : consul_service_intentions(record))
-        if (one && fault_of(*one).empty())
-          collect(intentions_, *std::move(one), mesh_.intentions);
-        else
+      for (auto& one : consul_service_intentions(record, out_.findings))
+        if (!one || !take_intention(*std::move(one)))
           leave_out(intricate_intentions);
       return;
     }
-    auto made = consul_config_entry(record);
-    if (!made || !check_entry(*made))
+    auto made = consul_config_entry(record, out_.findings);
+    auto label = "config entry " + kind + "/" +
+                 consul_entry_fields(record).value_or(value()).text("Name");
+    if (skips(label,
+              made ? check_entry(*made) : bad_input("unsupported kind")) ||
+        skips(label, check_size(change_kind::config_entry, &*made)))
       return leave_out(kind.empty() ? name_of_consul_kind(22)
                                     : "config entries of kind " + kind);
     raise(mesh_.links, made->modified);
@@ -137,20 +201,37 @@ private:
   void take_access(unsigned kind, const msgpack_value& record) {
     switch (static_cast<consul_kind>(kind)) {
     case consul_kind::acl_token:
-      return collect(tokens_, consul_token(record), acl_.tokens);
+      return take_acl("token", change_kind::token, record, consul_token(record),
+                      acl_.tokens);
     case consul_kind::acl_policy:
-      return collect(policies_, consul_policy(record), acl_.policies);
+      return take_acl("policy", change_kind::policy, record,
+                      consul_policy(record), acl_.policies);
     case consul_kind::acl_role:
-      return collect(roles_, consul_role(record), acl_.roles);
+      return take_acl("role", change_kind::role, record, consul_role(record),
+                      acl_.roles);
     case consul_kind::acl_binding_rule:
-      return collect(binding_rules_, consul_binding_rule(record),
-                     acl_.binding_rules);
+      return binding_rules_.push_back(record);
     case consul_kind::acl_auth_method:
-      return collect(auth_methods_, consul_auth_method(record),
-                     acl_.auth_methods);
+      return take_acl("auth method", change_kind::auth_method, record,
+                      consul_auth_method(record), acl_.auth_methods);
     default:
       return leave_out(name_of_consul_kind(kind));
     }
+  }
+
+  template <class Record>
+  void take_acl(const char* name, change_kind kind, const value& source,
+                Record record, modify_index& newest) {
+    report_lost_fields(acl_label(name, source), source);
+    raise(newest, record.modified);
+    out_.made.acl.restore(acl_);
+    auto stored = has_unreadable_expiry(source)
+                      ? bad_input("its ExpirationTime is not a time")
+                      : check_size(kind, &record);
+    if (stored)
+      stored = out_.made.acl.restore(std::move(record));
+    if (!stored)
+      out_.skipped_access.add(name, source, stored.failure().text);
   }
 
   void leave_out(const std::string& what) { ++out_.left_out[what]; }
@@ -164,6 +245,14 @@ private:
       collect(checks_, consul_check(part(record, "Check")), indexes_.checks);
     else
       collect(nodes_, consul_node(record), indexes_.nodes);
+    if (is_live())
+      return;
+    if (const auto& service = part(record, "Service"); !service.is_null())
+      report_lost_fields("service " + service.text("Service"), service);
+    else if (const auto& check = part(record, "Check"); !check.is_null())
+      report_lost_fields("check " + check.text("CheckID"), check);
+    else
+      report_lost_fields("node " + record.text("Node"), record);
   }
 
   template <class Record>
@@ -240,10 +329,11 @@ private:
     return {};
   }
 
-  // Restores the lists in order, and stops at the first error.
-  static status restore_all(auto& table, auto& records, auto&... more) {
+  // Restores the lists in order. Only a live migration continues after errors.
+  status restore_all(auto& table, auto& records, auto&... more) {
     for (auto& one : records)
-      if (auto ok = table.restore(std::move(one)); !ok)
+      if (auto ok = table.restore(std::move(one));
+          skips("inconsistent record", ok) && !is_live())
         return ok;
     if constexpr (sizeof...(more) > 0)
       return restore_all(table, more...);
@@ -251,22 +341,15 @@ private:
   }
 
   // Consul 1.8.7 writes only one of several auth methods into a snapshot.
-  void leave_out_lone_rules() {
-    auto count = std::erase_if(binding_rules_, [&](auto& rule) {
-      return std::none_of(
-          auth_methods_.begin(), auth_methods_.end(), [&](auto& one) {
-            return model::equal_folded(one.name, rule.auth_method);
-          });
-    });
-    if (count > 0)
-      out_.left_out[lone_rules] += count;
-  }
-
-  status fill_acl() {
-    leave_out_lone_rules();
+  void finish_acls() {
+    for (const auto& rule : binding_rules_)
+      if (out_.made.acl.auth_method(rule.text("AuthMethod")))
+        take_acl("binding rule", change_kind::binding_rule, rule,
+                 consul_binding_rule(rule), acl_.binding_rules);
+      else
+        leave_out(lone_rules);
     out_.made.acl.restore(acl_);
-    return restore_all(out_.made.acl, tokens_, policies_, roles_, auth_methods_,
-                       binding_rules_);
+    out_.skipped_access.deny_dependents(out_.made.acl);
   }
 
   // Consul ignores case when it links a check to its service.
@@ -309,8 +392,6 @@ private:
     }
     if (auto ok = restore_all(made.queries, queries_); !ok)
       return ok;
-    if (auto ok = fill_acl(); !ok)
-      return ok;
     return fill_mesh();
   }
 
@@ -349,6 +430,7 @@ private:
     return {};
   }
 
+  import_purpose purpose_;
   consul_state out_;
   modify_index newest_ = 0;
   modify_index keys_changed_ = 0;
@@ -364,11 +446,7 @@ private:
   std::map<std::string, modify_index> tombstones_;
   std::vector<model::prepared_query> queries_;
   acl_table::table_indexes acl_;
-  std::vector<model::acl_token> tokens_;
-  std::vector<model::acl_policy> policies_;
-  std::vector<model::acl_role> roles_;
-  std::vector<model::acl_binding_rule> binding_rules_;
-  std::vector<model::acl_auth_method> auth_methods_;
+  std::vector<msgpack_value> binding_rules_; // they precede their auth methods
   mesh_table::table_indexes mesh_;
   std::vector<model::config_entry> entries_;
   std::vector<model::intention> intentions_;
@@ -378,8 +456,8 @@ private:
 };
 
 consul_state_decoder::consul_state_decoder(
-    const scanned_record_visitor& observe)
-    : importer_(std::make_unique<importer>()),
+    const scanned_record_visitor& observe, import_purpose purpose)
+    : importer_(std::make_unique<importer>(purpose)),
       scanner_(false, [this, observe](const scanned_record& record) {
         importer_->read(record.kind, *record.data);
         if (observe)

@@ -7,6 +7,7 @@
 
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/record_scan.hpp"
+#include "storage/consul/skipped_acls.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {
@@ -23,13 +24,27 @@ struct consul_state {
   modify_index rollback_marker = 0;
   /// Whether intentions are config entries, as they are from Consul 1.9 on.
   bool has_intention_entries = false;
+  /// The records that were skipped or changed, apart from `skipped_access`.
+  finding_list findings;
+  skipped_acls skipped_access;
+};
+
+enum class import_purpose : std::uint8_t {
+  restore,
+  /// Skips records that are inconsistent or too large for the log, and has no
+  /// findings about the catalog, which the mirror copies.
+  migration,
+  /// The same, but saves the memory of the keys.
+  migration_without_keys,
 };
 
 /// Decodes a `state.bin` that arrives in pieces of any size.
 class consul_state_decoder {
 public:
   /// `observe` also gets each record.
-  explicit consul_state_decoder(const scanned_record_visitor& observe = {});
+  explicit consul_state_decoder(
+      const scanned_record_visitor& observe = {},
+      import_purpose purpose = import_purpose::restore);
   ~consul_state_decoder();
 
   status feed(std::string_view bytes);

@@ -3,16 +3,13 @@
 errors of an agent that cannot start."""
 
 import base64
-import hashlib
-import io
 import json
 import pathlib
 import socket
-import struct
 import subprocess
-import tarfile
 import threading
 
+from consul_archives import write_consul_archive
 from node import (check, contains, equal, main, Node, random_address, run,
                   test)
 
@@ -119,35 +116,6 @@ def faulty_import(binary, home):
     node.cli("kv", "import", f"@{saved}").ok()
     contains(node.cli("kv", "get", "-detailed", "\u00fc").ok().out,
              "Flags            42")
-
-
-def msgpack(value):
-    """As much of MessagePack as records of snapshots need."""
-    if value is None:
-        return b"\xc0"
-    if isinstance(value, int):
-        return b"\xcf" + struct.pack(">Q", value)
-    if isinstance(value, dict):
-        return b"\xde" + struct.pack(">H", len(value)) + b"".join(
-            msgpack(key) + msgpack(one) for key, one in value.items())
-    raw = value.encode()
-    return b"\xda" + struct.pack(">H", len(raw)) + raw
-
-
-def write_consul_archive(name, records):
-    state = msgpack({"LastIndex": 90}) + b"".join(
-        bytes([kind]) + msgpack(one) for kind, one in records)
-    files = {"meta.json": json.dumps({"Version": 1, "ID": "2-90-1", "Index": 90,
-                                      "Term": 2, "Size": len(state)}).encode(),
-             "state.bin": state}
-    files["SHA256SUMS"] = "".join(
-        f"{hashlib.sha256(one).hexdigest()}  {file}\n"
-        for file, one in files.items()).encode()
-    with tarfile.open(name, "w:gz") as archive:
-        for file, one in files.items():
-            head = tarfile.TarInfo(file)
-            head.size = len(one)
-            archive.addfile(head, io.BytesIO(one))
 
 
 @test("an archive of a later Consul is restored, and what is left out is named")

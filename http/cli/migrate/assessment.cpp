@@ -8,6 +8,7 @@
 #include "http/records/mesh/mesh_checks.hpp"
 #include "http/records/mesh/proxies.hpp"
 #include "http/records/migration/consul_files.hpp"
+#include "http/records/migration/consul_json.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/limit_checks.hpp"
 
@@ -36,7 +37,10 @@ std::string as_written(boost::json::value entry) {
   return boost::json::serialize(entry);
 }
 
-status validate_config_entry(const std::string& body) {
+status validate_config_entry(const boost::json::value& listed) {
+  if (auto ok = check_nesting(listed); !ok)
+    return ok;
+  auto body = as_written(listed);
   auto intentions = read_service_intentions(body);
   if (!intentions)
     return intentions.failure();
@@ -51,6 +55,8 @@ status validate_config_entry(const std::string& body) {
 }
 
 status validate_instance(const boost::json::value& service) {
+  if (auto ok = check_nesting(service); !ok)
+    return ok;
   auto definition = decode_node_service(service);
   if (!definition)
     return definition.failure();
@@ -76,11 +82,17 @@ public:
 
   void run(const boost::json::value& settings) {
     check_topology();
+    bool has_acls = truth_of(settings, "ACLsEnabled");
+    if (has_acls)
+      check_token();
+    check_records(has_acls);
+  }
+
+  void check_records(bool has_acls) {
     check_catalog();
     check_config_entries();
     check_keys_and_queries();
-    if (truth_of(settings, "ACLsEnabled")) {
-      check_token();
+    if (has_acls) {
       check_policies();
       check_auth_methods();
     }
@@ -106,7 +118,9 @@ private:
     if (response && response->status != 200 &&
         reports_absent_feature(*response))
       return nullptr;
-    auto document = client::json_body(response);
+    auto document = response && response->status == 200
+                        ? parse_consul_json(response->body)
+                        : client::json_body(response);
     if (document)
       return *std::move(document);
     add(unread, target, document.failure().text);
@@ -166,9 +180,9 @@ private:
     for (auto kind : kinds)
       for (const auto& entry :
            list("/v1/config/" + std::string(kind), "config entries"))
-        block_unless(validate_config_entry(as_written(entry)),
-                     "config entry " + std::string(kind) + "/" +
-                         text_of(entry, "Name"));
+        block_unless(validate_config_entry(entry), "config entry " +
+                                                       std::string(kind) + "/" +
+                                                       text_of(entry, "Name"));
   }
 
   void check_keys_and_queries() {
@@ -246,6 +260,12 @@ private:
 };
 
 } // namespace
+
+std::vector<migration_finding> assess_records(const consul_getter& get) {
+  assessment report;
+  assessor(get, report).check_records(true);
+  return std::move(report.findings);
+}
 
 result<assessment> assess_consul(const consul_getter& get) {
   auto response = get("/v1/agent/self");

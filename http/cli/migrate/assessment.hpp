@@ -33,6 +33,10 @@ using consul_getter =
 /// Fails only if the agent's own description cannot be read.
 result<assessment> assess_consul(const consul_getter& get);
 
+/// The findings about stored records, without those about the cluster's
+/// settings and topology. Endpoints that respond with status 404 are skipped.
+std::vector<migration_finding> assess_records(const consul_getter& get);
+
 /// The findings about the `DebugConfig` of /v1/agent/self.
 std::vector<migration_finding>
 assess_settings(const boost::json::value& settings);

@@ -143,6 +143,9 @@ int snapshot_restore(call& c) {
   auto done = upload_snapshot(*api, ask, *file, c.to.err);
   if (!done)
     return c.refuse("Error restoring snapshot", done);
+  if (auto findings = parse_json(done->headers["x-praetor-findings"]))
+    for (const auto& finding : strings_of(*findings))
+      c.to.err << "[WARN] " << printable(finding) << '\n';
   auto parts = parse_json(done->body); // a full restore has none
   c.report(parts ? *parts : boost::json::array());
   if (!only.empty()) {

@@ -202,6 +202,23 @@ result<import_batch> decode_import(std::string_view bytes) {
   return batch;
 }
 
+status check_importable(model::change_kind kind, const void* record) {
+  constexpr auto bytes_max = model::command_bytes_max - restore_part_bytes_max;
+  // There can be millions of keys, and their encoding is trivial.
+  if (kind == model::change_kind::key &&
+      version_bytes(kind, record) < bytes_max)
+    return {};
+  auto bytes = model::archive::written(
+      [&](auto& out) { encode_record(out, kind, record); });
+  if (bytes.size() > bytes_max)
+    return fail(errc::too_large, "it has " + std::to_string(bytes.size()) +
+                                     " bytes; the limit is " +
+                                     std::to_string(bytes_max));
+  model::archive::reader in{byte_reader(bytes)};
+  decode_record(in, kind);
+  return in.failed() ? bad_input("praetor cannot encode it") : status();
+}
+
 std::vector<import_batch> split_import(import_batch whole) {
   // The first part has the indexes that the records of all parts rely on.
   auto records = std::exchange(whole.records, {});

@@ -25,6 +25,10 @@ struct import_batch {
 std::string encode_import(const import_batch& batch);
 result<import_batch> decode_import(std::string_view bytes);
 
+/// Fails if the record does not fit into a log entry, or would not be decoded
+/// from it. Such a record would fail its whole batch.
+status check_importable(model::change_kind kind, const void* record);
+
 /// Divides a batch into parts that do not delay other log entries.
 std::vector<import_batch> split_import(import_batch whole);
 

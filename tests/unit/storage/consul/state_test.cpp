@@ -647,6 +647,91 @@ TEST_CASE("a CA finds its key despite a final newline, or is reported") {
   CHECK(found->left_out.contains("Connect CAs without a signing key"));
 }
 
+consul_state imported(const std::string& records) {
+  auto found = read_consul_state(header() + a_node() + records);
+  REQUIRE(found);
+  return *found;
+}
+
+using lines = std::vector<std::string>;
+
+TEST_CASE("unknown, mistyped and deep fields of Consul are reported") {
+  auto deep = std::string(500, '\x91') + map({{"a", list({yes, nil})}});
+  auto found = imported(entry_record(
+      "proxy-defaults", {{"Name", text("global")},
+                         {"Config", map({{"a", deep}})},
+                         {"Hash", number(1)},
+                         {"Mode", number(1)},
+                         {"Unset", map({{"Inner", text("")}})},
+                         {"FailoverPolicy", map({{"Mode", text("x")}})}}));
+  CHECK(found.findings.lines() ==
+        lines{"config entry proxy-defaults/global: skipped the unsupported "
+              "Config below 64 levels of nesting, FailoverPolicy.Mode, Mode"});
+}
+
+TEST_CASE("intentions that cannot be imported allow nothing") {
+  auto source = [](const char* name, const char* action, const char* field,
+                   const std::string& content) {
+    return map(
+        {{"Name", text(name)}, {"Action", text(action)}, {field, content}});
+  };
+  auto permission = map({{"Action", text("allow")}, {"GRPC", yes}});
+  auto sources = list({source("a", "allow", "Partition", text("other")),
+                       source("b", "deny", "SamenessGroup", text("all")),
+                       source("c", "", "Permissions", list({permission})),
+                       source("d", "allow", "Schedule", yes),
+                       source("*", "deny", "Namespace", text("*"))});
+  auto found = imported(entry_record(
+      "service-intentions",
+      {{"Name", text("*")}, {"Namespace", text("*")}, {"Sources", sources}}));
+  lines actions;
+  for (const auto& intention : mesh_of(found.made).intentions())
+    actions.push_back(intention->action + " " + intention->source.name);
+  CHECK(actions == lines{"deny b", "deny c", "deny d", "deny *"});
+  CHECK(found.findings.lines().size() == 4);
+}
+
+TEST_CASE("tokens that depend on a skipped ACL record grant nothing") {
+  auto found = imported(
+      record(17, {{"SecretID", text("linked")}, {"Roles", links("r")}}) +
+      record(17, {{"SecretID", text("other")}}) +
+      record(17, {{"SecretID", text("timed")}, {"ExpirationTime", number(1)}}) +
+      record(19, {{"ID", text("nameless")}}) +
+      record(23, {{"ID", text("r")},
+                  {"Name", text("r")},
+                  {"Policies", links("nameless")}}));
+  const auto& acl = found.made.acl;
+  CHECK(acl.token_of_secret("linked")->rules == denied_token_rules);
+  CHECK(acl.token_of_secret("other")->rules.empty());
+  CHECK(!acl.token_of_secret("timed"));
+  CHECK(!acl.role("r"));
+  CHECK(found.skipped_access.findings().lines().size() == 2);
+}
+
+TEST_CASE("later fields are read in Consul's encoding") {
+  auto keys = text("PEM\xff");
+  for (const auto* name :
+       {"InlineBytes", "TrustedCA", "TLSCertificates", "JWKSCluster"})
+    keys = map({{name, keys}, {"URI", text("https://127.0.0.1")}});
+  auto found = imported(entry_record(
+      "jwt-provider",
+      {{"Name", text("p")}, {"JSONWebKeySet", map({{"Remote", keys}})}}));
+  CHECK(std::get<model::jwt_provider>(mesh_of(found.made).entries().at(0)->body)
+            .key_set->remote->cluster->certificates->trusted_ca->inline_bytes ==
+        "UEVN/w==");
+  auto version_2 = '\2' + go_binary_time(62'135'596'801, 0).substr(1) + '\7';
+  CHECK(consul_token(parsed({{"ExpirationTime", text(version_2)}})).expires ==
+        1'000'000'000);
+  CHECK(consul_check(
+            parsed({{"Interval", text("5s")}, {"ExposedPort", number(7)}}))
+            .definition->later_json.text ==
+        R"({"Interval":"5s","ExposedPort":7})");
+  CHECK(
+      consul_upstreams(
+          parsed({{"Upstreams", list({map({{"CentrallyConfigured", yes}})})}}))
+          .empty());
+}
+
 TEST_CASE("a state that is cut off or contradicts itself is refused") {
   CHECK_FALSE(read_consul_state(""));
   auto whole = header() + a_node();
