@@ -236,6 +236,26 @@ consul_client(consul_client_self self, io::loop* loop,
 
 } // namespace
 
+// A leader that is over its limit responds with status 503.
+bool consul_response::is_throttled() const {
+  return status == 429 ||
+         (status == 503 && body->find("rate limit") != std::string::npos);
+}
+
+// Consul uses status 500 for both.
+bool consul_response::is_rejection() const {
+  if (status < 300 || status > 500 || status == 403 || is_throttled())
+    return false;
+  constexpr std::array outages = {
+      "cluster leader", "leadership", "not the leader",
+      "getting client", "EOF",        "i/o ",
+      "timed out",      "shutdown",   "stream closed",
+      "Not ready",      "rate limit"};
+  return std::ranges::none_of(outages, [&](const char* text) {
+    return body->find(text) != std::string::npos;
+  });
+}
+
 std::string consul_response::error_text() const {
   constexpr std::size_t excerpt_bytes = 200;
   if (failure.code != errc::ok)

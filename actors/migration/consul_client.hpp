@@ -63,6 +63,10 @@ struct consul_response {
   modify_index index = 0; // X-Consul-Index
 
   bool is_ok() const { return status == 200; }
+  /// Whether a rate limit rejected the request before Consul executed it.
+  bool is_throttled() const;
+  /// Whether the error seems to concern this request, not Consul as a whole.
+  bool is_rejection() const;
   /// The failure, or the status with the beginning of the body.
   std::string error_text() const;
 };

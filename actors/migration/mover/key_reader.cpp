@@ -2,10 +2,8 @@
 
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
+#include "http/records/migration/consul_json.hpp"
 #include "storage/consul/records.hpp"
-
-#include <boost/json/monotonic_resource.hpp>
-#include <boost/json/parse.hpp>
 
 namespace praetor::actors {
 namespace {
@@ -68,20 +66,18 @@ result<storage::state> listed_keys(const consul_response& response) {
     shard.restore_last_changed(response.index);
   if (response.status == 404)
     return state;
-  boost::json::monotonic_resource memory;
-  boost::json::error_code invalid;
-  auto list = boost::json::parse(*response.body, invalid, &memory);
-  if (invalid || !list.is_array())
-    return bad_input("the response is not a JSON array");
-  for (const auto& json : list.get_array()) {
-    auto entry = listed_key(json);
-    if (!entry)
-      return entry.failure();
-    auto& shard =
-        state.shards[storage::shard_of(entry->key, state.shards.size())];
-    if (auto added = shard.restore(*std::move(entry)); !added)
-      return added.failure();
-  }
+  auto read = http::for_each_consul_record(
+      *response.body, [&](const boost::json::value& json) -> status {
+        auto entry = listed_key(json);
+        if (!entry)
+          return entry.failure();
+        // The snapshot that follows a failure skips and names the key.
+        auto fits = storage::check_importable(model::change_kind::key, &*entry);
+        auto& shard = state.shard_for(entry->key);
+        return fits ? shard.restore(*std::move(entry)) : fits;
+      });
+  if (!read)
+    return read.failure();
   return state;
 }
 

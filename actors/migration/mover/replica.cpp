@@ -1,5 +1,6 @@
 #include "actors/migration/mover/replica.hpp"
 
+#include "actors/backup/state_assessment.hpp"
 #include "actors/migration/mover/acl_reader.hpp"
 #include "actors/migration/mover/rescue.hpp"
 #include "storage/state/migration/difference.hpp"
@@ -7,6 +8,7 @@
 namespace praetor::actors {
 namespace {
 
+constexpr span skipped_acl_retry_interval = std::chrono::seconds(10);
 constexpr const char* auth_methods_probe = "/v1/acl/auth-methods";
 
 // Requests with short responses, whose index is that of a whole table.
@@ -30,12 +32,17 @@ constexpr auto consul_index_probes =
     });
 
 std::vector<std::string>
-unsupported_records(const storage::left_out_counts& left_out) {
+unsupported_records(const storage::consul_state& consul) {
+  auto records = consul.made;
+  records.catalog = {};
+  records.acl = {};
+  auto findings = find_blockers(records);
+  findings.add(consul.findings);
   // Binding rules come from the API, and servers derive federation states.
   auto derived = storage::name_of_consul_kind(
       static_cast<unsigned>(storage::consul_kind::federation_state));
-  std::vector<std::string> labels;
-  for (const auto& [kind, count] : left_out)
+  auto labels = findings.lines();
+  for (const auto& [kind, count] : consul.left_out)
     if (kind != storage::lone_rules && kind != derived)
       labels.push_back(kind + " (" + std::to_string(count) + ")");
   return labels;
@@ -48,14 +55,16 @@ std::vector<std::string> own_acl_ids(const storage::state& local) {
 }
 
 // Releases each chunk of the archive once it is decoded.
-result<consul_snapshot>
-decode_consul_snapshot(std::deque<std::string>& chunks) {
+result<consul_snapshot> decode_consul_snapshot(std::deque<std::string>& chunks,
+                                               bool has_keys) {
   std::string other_records = "\x80"; // an empty header
   storage::consul_state_decoder decoder(
       [&](const storage::scanned_record& record) {
         if (record.kind != static_cast<unsigned>(storage::consul_kind::kv))
           other_records += record.bytes;
-      });
+      },
+      has_keys ? storage::import_purpose::migration
+               : storage::import_purpose::migration_without_keys);
   http::archive_reader reader([&](const http::state_chunk& chunk) {
     return decoder.feed(chunk.bytes);
   });
@@ -85,6 +94,9 @@ result<modify_index> consul_replica::read_index(const mover_round& round,
       return bad_input("failed to read " + target + ": no X-Consul-Index");
     return response.index;
   }
+  // Consul has sent the index, but failed to encode one of the records.
+  if (response.is_rejection() && response.index > 1)
+    return response.index;
   for (const auto* text : {"ACL support disabled", "Connect must be enabled"})
     if (response.body->find(text) != std::string::npos) {
       // Consul logs an error for each such request.
@@ -110,7 +122,8 @@ result<consul_indexes> consul_replica::read_indexes(mover_round& round) {
   return indexes;
 }
 
-result<consul_snapshot> consul_replica::read_snapshot(mover_round& round) {
+result<consul_snapshot> consul_replica::read_snapshot(mover_round& round,
+                                                      bool has_keys) {
   const std::string action = "failed to read a snapshot of Consul";
   // If Consul hangs, this request fails much sooner than that for a snapshot.
   auto auth_methods_index = read_index(round, auth_methods_probe);
@@ -123,31 +136,50 @@ result<consul_snapshot> consul_replica::read_snapshot(mover_round& round) {
   if (!response.is_ok())
     return fail(errc::unavailable, action + ": " + response.error_text());
   keep_consul_copy(round, response.index, *chunks);
-  auto snapshot = decode_consul_snapshot(*chunks);
+  auto snapshot = decode_consul_snapshot(*chunks, has_keys);
   if (!snapshot)
     return named(action, snapshot.failure());
   auto& state = snapshot->content.made;
   state.applied = std::max(state.applied, snapshot->facts.index);
+  auto& skipped = snapshot->content.skipped_access;
   if (*auth_methods_index != 0)
-    if (auto read = read_consul_auth_methods(round, state.acl); !read)
+    if (auto read = read_consul_auth_methods(round, state.acl, skipped); !read)
       return read.failure();
   if (auto raised = round.stay_above(state.applied); !raised)
     return raised.failure();
-  unsupported_ = unsupported_records(snapshot->content.left_out);
+  skipped.deny_dependents(state.acl);
+  if (!skipped.findings().empty())
+    acl_retry_ = round.io().now() + skipped_acl_retry_interval;
+  unsupported_in_snapshot_ = unsupported_records(snapshot->content);
+  assess_acls(state.acl, skipped);
   return snapshot;
 }
 
-result<consul_snapshot> consul_replica::reload(mover_round& round) {
+void consul_replica::assess_acls(const storage::acl_table& table,
+                                 const storage::skipped_acls& skipped) {
+  storage::state acls;
+  acls.acl = table;
+  auto findings = find_blockers(acls);
+  findings.add(skipped.findings());
+  unsupported_ = findings.lines();
+  unsupported_.insert(unsupported_.end(), unsupported_in_snapshot_.begin(),
+                      unsupported_in_snapshot_.end());
+}
+
+result<consul_snapshot> consul_replica::reload(mover_round& round,
+                                               bool has_keys) {
   auto indexes = read_indexes(round);
   if (!indexes)
     return indexes.failure();
-  auto snapshot = read_snapshot(round);
+  auto snapshot = read_snapshot(round, has_keys);
   if (!snapshot)
     return snapshot;
+  copied_.reset();
   source_ = snapshot->content.made;
   source_.shards.assign(1, {});
-  if (auto stored = store(round, *indexes); !stored)
+  if (auto stored = store(round, indexes->acls); !stored)
     return stored.failure();
+  copied_ = *indexes;
   return snapshot;
 }
 
@@ -155,14 +187,38 @@ status consul_replica::update(mover_round& round) {
   auto indexes = read_indexes(round);
   if (!indexes)
     return indexes.failure();
-  if (!copied_ || indexes->configuration != copied_->configuration) {
-    auto snapshot = reload(round);
-    return snapshot ? status() : snapshot.failure();
-  }
-  if (indexes->acls == copied_->acls)
+  // ACLs go first, so that a slow or failing snapshot delays no revocation.
+  auto updated = update_acls(round, indexes->acls);
+  if (copied_ && indexes->configuration == copied_->configuration)
+    return updated;
+  auto snapshot = reload(round, false);
+  if (snapshot)
     return {};
-  auto read = read_consul_acls(round, source_.acl);
-  return read ? store(round, *indexes) : read;
+  // A new leader has no source yet, but has its predecessor's copy.
+  if (!copied_ && round.record().own_acls) {
+    source_ = round.local();
+    source_.shards.assign(1, {});
+    source_.applied = 0;
+    copied_.emplace();
+  }
+  return snapshot.failure();
+}
+
+status consul_replica::update_acls(mover_round& round, modify_index index) {
+  if (!copied_ || (index == copied_->acls && round.io().now() < acl_retry_))
+    return {};
+  auto skipped = read_consul_acls(round, source_.acl);
+  if (!skipped)
+    return skipped.failure();
+  skipped->deny_dependents(source_.acl);
+  if (auto stored = store(round, index); !stored)
+    return stored;
+  copied_->acls = index;
+  acl_retry_ = skipped->findings().empty()
+                   ? instant::max()
+                   : round.io().now() + skipped_acl_retry_interval;
+  assess_acls(source_.acl, *skipped);
+  return {};
 }
 
 storage::state with_own_acls(const mover_round& round, storage::state consul) {
@@ -170,10 +226,9 @@ storage::state with_own_acls(const mover_round& round, storage::state consul) {
   return consul;
 }
 
-status consul_replica::store(mover_round& round,
-                             const consul_indexes& indexes) {
+status consul_replica::store(mover_round& round, modify_index acl_index) {
   source_.applied =
-      std::max({source_.applied, source_.acl.changed(), indexes.acls});
+      std::max({source_.applied, source_.acl.changed(), acl_index});
   auto consul = source_;
   if (auto raised = round.stay_above(consul.applied); !raised)
     return raised;
@@ -183,10 +238,7 @@ status consul_replica::store(mover_round& round,
   auto batch = configuration_difference(round.local(), consul);
   if (record != round.record())
     batch.migration = encode_migration(record);
-  auto committed = round.commit_in_parts(std::move(batch));
-  if (committed)
-    copied_ = indexes;
-  return committed;
+  return round.commit_in_parts(std::move(batch));
 }
 
 } // namespace praetor::actors

@@ -30,20 +30,25 @@ public:
   /// Copies the ACLs and configuration if they have changed in Consul.
   status update(mover_round& round);
   /// Copies them from a new snapshot, which it returns.
-  result<consul_snapshot> reload(mover_round& round);
+  result<consul_snapshot> reload(mover_round& round, bool has_keys = true);
   /// What was copied last. `applied` is an index up to which it is complete.
   const storage::state& source() const { return source_; }
   /// Makes the next `update` start from a snapshot.
   void invalidate() { copied_.reset(); }
-  /// The configuration in Consul that praetor cannot store.
+  /// The records in Consul that praetor skips or cannot honor, each with the
+  /// cause. The mirror reports those of the catalog.
   const std::vector<std::string>& unsupported() const { return unsupported_; }
 
   /// Reading indexes or a snapshot keeps the local index above Consul's.
   result<consul_indexes> read_indexes(mover_round& round);
-  result<consul_snapshot> read_snapshot(mover_round& round);
+  result<consul_snapshot> read_snapshot(mover_round& round,
+                                        bool has_keys = true);
 
 private:
-  status store(mover_round& round, const consul_indexes& indexes);
+  status update_acls(mover_round& round, modify_index index);
+  void assess_acls(const storage::acl_table& table,
+                   const storage::skipped_acls& skipped);
+  status store(mover_round& round, modify_index acl_index);
   /// Calls an endpoint that Consul's configuration may disable.
   result<modify_index> read_index(const mover_round& round,
                                   const std::string& target);
@@ -51,6 +56,9 @@ private:
   storage::state source_; // without keys
   std::optional<consul_indexes> copied_;
   std::vector<std::string> unsupported_;
+  std::vector<std::string> unsupported_in_snapshot_; // without ACLs
+  /// A skipped record is read again, in case its error was temporary.
+  instant acl_retry_ = instant::max();
   std::map<std::string, instant> disabled_until_; // by request target
 };
 
