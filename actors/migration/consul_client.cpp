@@ -1,10 +1,14 @@
 #include "actors/migration/consul_client.hpp"
 
+#include "actors/base/log_line.hpp"
 #include "actors/base/sender.hpp"
 #include "actors/migration/consul_socket.hpp"
+#include "http/options.hpp"
 #include "protocol/base/fair/fair_queue.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/model/migration/consul_traffic.hpp"
+#include "protocol/model/query.hpp"
 
 #include <caf/typed_response_promise.hpp>
 
@@ -13,7 +17,9 @@
 namespace praetor::actors {
 namespace {
 
-constexpr span consul_sweep_interval = std::chrono::milliseconds(250);
+// A write that is still pending this long after an election was probably
+// forwarded to the former leader.
+constexpr span consul_election_grace = std::chrono::seconds(1);
 // Shorter than the idle timeouts of Consul and of common load balancers, which
 // could otherwise close a connection just as a write is sent.
 constexpr span consul_idle_max = std::chrono::seconds(20);
@@ -21,10 +27,11 @@ constexpr std::size_t consul_queue_max = 16'384; // requests per pool
 
 struct consul_job {
   consul_request request;
-  caf::typed_response_promise<consul_response> promise;
+  std::function<void(const consul_response&)> done;
   instant deadline;
   std::size_t attempts = 0;
   quota_lease lease;
+  bool was_throttled = false;
 };
 
 struct pooled_socket {
@@ -33,11 +40,13 @@ struct pooled_socket {
   std::string address;
   std::unique_ptr<consul_job> job; // null while idle
   instant idle_since;
+  instant abandon_at = instant::max(); // for `job`
 };
 
 struct socket_pool {
   fair_queue<consul_job> queue;
   fair_quota quota{consul_queue_max};
+  model::request_pacer pacer;
   std::map<std::uint64_t, pooled_socket> sockets;
 };
 
@@ -51,7 +60,12 @@ struct consul_client_state {
   std::uint64_t last_socket = 0;
   std::size_t failovers = 0; // selects the address
   bool is_sweeping = false;
+  model::server_monitor monitor;
+  std::string consul_leader; // according to the last probe
 
+  socket_pool& pool_of(consul_pool kind) {
+    return pools[static_cast<std::size_t>(kind)];
+  }
   const std::string& address_in(const model::consul_connection& consul) const {
     return consul.addresses[failovers % consul.addresses.size()];
   }
@@ -65,7 +79,7 @@ using consul_client_self = io::pinned_ptr<
 
 void fail_consul_job(consul_job& job, bool was_sent, const std::string& cause) {
   bool is_in_doubt = was_sent && job.request.method != "GET";
-  job.promise.deliver(consul_response{
+  job.done(consul_response{
       .failure = {
           is_in_doubt ? errc::in_doubt : errc::unavailable,
           "failed to reach Consul: " + cause +
@@ -100,18 +114,22 @@ pooled_socket* acquire_socket(consul_client_self self, socket_pool& pool,
 }
 
 void start_queued_jobs(consul_client_self self, socket_pool& pool) {
-  while (!pool.queue.empty()) {
+  auto now = self->state.loop->now();
+  while (!pool.queue.empty() && pool.pacer.may_send(now)) {
     auto* pooled = acquire_socket(self, pool, pool.queue.front().request);
     if (!pooled)
       break;
+    pool.pacer.on_sent(now);
+    pooled->abandon_at = instant::max();
     pooled->job = std::make_unique<consul_job>(pool.queue.pop());
     auto token = pooled->job->request.token.value_or(pooled->settings.token);
     // Without a token, Consul would use its agent's default token.
     pooled->socket->submit(pooled->job->request,
                            token.empty() ? model::anonymous_secret : token);
   }
-  if (!pool.sockets.empty() && !std::exchange(self->state.is_sweeping, true))
-    self->state.loop->remind(self, consul_sweep_interval, at::tick::value);
+  if ((!pool.sockets.empty() || !pool.queue.empty()) &&
+      !std::exchange(self->state.is_sweeping, true))
+    self->state.loop->remind(self, model::consul_traffic_tick, at::tick::value);
 }
 
 void avoid_address(consul_client_state& state, const pooled_socket& failed) {
@@ -119,6 +137,35 @@ void avoid_address(consul_client_state& state, const pooled_socket& failed) {
   if (failed.settings.addresses.size() > 1 &&
       state.address_in(failed.settings) == failed.address)
     ++state.failovers;
+}
+
+void requeue_consul_job(socket_pool& pool, consul_job job) {
+  auto client = job.request.client;
+  pool.queue.push_front(client, std::move(job));
+}
+
+void retry_or_fail(socket_pool& pool, const pooled_socket& failed,
+                   consul_job job, const std::string& cause) {
+  bool was_sent = failed.socket->has_sent();
+  if ((was_sent && job.request.method != "GET") ||
+      ++job.attempts > failed.settings.addresses.size())
+    return fail_consul_job(job, was_sent, failed.address + ": " + cause);
+  // A second full wait would exceed the deadline. Consul uses the first value.
+  if (was_sent && job.request.pool == consul_pool::watches)
+    job.request.target.insert(job.request.target.find('?') + 1, "wait=1s&");
+  requeue_consul_job(pool, std::move(job));
+}
+
+void slow_down_bridge(consul_client_state& state,
+                      const consul_response& throttled) {
+  span retry_after{};
+  for (const auto& [name, text] : throttled.headers)
+    if (auto seconds = http::parse_uint(text);
+        seconds && model::equal_folded(name, "Retry-After"))
+      retry_after =
+          std::chrono::seconds(std::min<std::uint64_t>(*seconds, INT32_MAX));
+  for (auto kind : {consul_pool::mirror, consul_pool::replica})
+    state.pool_of(kind).pacer.on_throttled(state.loop->now(), retry_after);
 }
 
 void on_socket_response(consul_client_state& state, socket_pool& pool,
@@ -131,19 +178,15 @@ void on_socket_response(consul_client_state& state, socket_pool& pool,
     if (response.status >= 500 && response.body->ends_with("No cluster leader"))
       avoid_address(state, pooled);
     pooled.idle_since = state.loop->now();
-    job->promise.deliver(response);
-    return;
+    if (!response.is_throttled() || job->request.pool > consul_pool::replica)
+      return job->done(response);
+    slow_down_bridge(state, response);
+    job->was_throttled = true;
+    return requeue_consul_job(pool, std::move(*job));
   }
   if (job) {
     avoid_address(state, pooled);
-    bool was_sent = pooled.socket->has_sent();
-    auto client = job->request.client;
-    if ((!was_sent || job->request.method == "GET") &&
-        ++job->attempts <= pooled.settings.addresses.size())
-      pool.queue.push_front(client, std::move(*job));
-    else
-      fail_consul_job(*job, was_sent,
-                      pooled.address + ": " + response.failure.text);
+    retry_or_fail(pool, pooled, std::move(*job), response.failure.text);
   }
   pool.sockets.erase(id);
 }
@@ -154,7 +197,12 @@ void abort_consul_jobs(consul_client_self self, const std::string& cause,
     pool.queue.remove_if([&](consul_job& job) {
       if (!selects(job))
         return false;
-      fail_consul_job(job, false, cause + " while waiting for a connection");
+      bool is_limited =
+          job.was_throttled || !pool.pacer.may_send(self->state.loop->now());
+      fail_consul_job(
+          job, false,
+          cause + (is_limited ? " because of Consul's rate limit (status 429)"
+                              : " while waiting for a connection"));
       return true;
     });
     std::erase_if(pool.sockets, [&](const auto& entry) {
@@ -169,13 +217,80 @@ void abort_consul_jobs(consul_client_self self, const std::string& cause,
   }
 }
 
+// Reads start again, and writes fail unless they complete within `grace`.
+void abandon_requests(consul_client_state& state, span grace) {
+  for (auto& pool : state.pools)
+    for (auto& [id, pooled] : pool.sockets) {
+      if (!pooled.job || pooled.settings.addresses.size() == 1)
+        continue;
+      // A rollback needs the outcome of its restore.
+      if (const auto& sent = pooled.job->request; sent.method == "GET")
+        pooled.abandon_at = state.loop->now();
+      else if (sent.target != "/v1/snapshot")
+        pooled.abandon_at = state.loop->now() + grace;
+    }
+}
+
+void queue_probe(consul_client_state& state, model::consul_connection server,
+                 const std::string& address) {
+  server.addresses = {address};
+  auto done = [&state, address](const consul_response& response) {
+    state.monitor.end_probe(address, response.status != 0, state.loop->now());
+    if (!response.is_ok() || response.body->find(':') == std::string::npos)
+      return;
+    // Requests that a follower has forwarded to a frozen leader hang too.
+    auto former = std::exchange(state.consul_leader, *response.body);
+    if (!former.empty() && former != state.consul_leader)
+      abandon_requests(state, consul_election_grace);
+  };
+  consul_request probe{.pool = consul_pool::probes,
+                       .target = "/v1/status/leader",
+                       .connection = std::make_shared<model::consul_connection>(
+                           std::move(server))};
+  auto deadline = state.loop->now() + probe.timeout;
+  requeue_consul_job(state.pool_of(consul_pool::probes),
+                     {std::move(probe), done, deadline});
+}
+
+void monitor_servers(consul_client_state& state) {
+  auto now = state.loop->now();
+  auto record = state.published->newest().shared()->migration;
+  auto is_in_use = [&](const socket_pool& pool) {
+    return &pool != &state.pool_of(consul_pool::probes) &&
+           !pool.sockets.empty();
+  };
+  if (!record || record->consul.addresses.size() < 2 ||
+      std::ranges::none_of(state.pools, is_in_use))
+    return state.consul_leader.clear();
+  if (state.pool_of(consul_pool::mirror).pacer.is_paused(now))
+    return;
+  const auto& addresses = record->consul.addresses;
+  const auto& current = state.address_in(record->consul);
+  for (const auto& address :
+       state.monitor.start_probes(addresses, current, now))
+    queue_probe(state, record->consul, address);
+  if (auto next = state.monitor.replacement(current, now)) {
+    log::warn("agent.migration: Consul does not respond at {}, using {}",
+              current, *next);
+    state.failovers = static_cast<std::size_t>(
+        std::ranges::find(addresses, *next) - addresses.begin());
+    abandon_requests(state, {});
+  }
+}
+
 void sweep_sockets(consul_client_self self) {
   auto& state = self->state;
   auto now = state.loop->now();
   state.is_sweeping = false;
+  monitor_servers(state);
   for (auto& pool : state.pools)
     std::erase_if(pool.sockets, [&](const auto& entry) {
       const auto& pooled = entry.second;
+      if (pooled.job && pooled.abandon_at <= now) {
+        retry_or_fail(pool, pooled, std::move(*pooled.job),
+                      "the server or its leader stopped responding");
+        return true;
+      }
       if (pooled.job && pooled.job->deadline <= now)
         avoid_address(state, pooled);
       return !pooled.job && now - pooled.idle_since > consul_idle_max;
@@ -185,7 +300,7 @@ void sweep_sockets(consul_client_self self) {
 }
 
 void enqueue_consul_job(consul_client_self self, consul_job job) {
-  auto& pool = self->state.pools[static_cast<std::size_t>(job.request.pool)];
+  auto& pool = self->state.pool_of(job.request.pool);
   auto record = self->state.published->newest().shared()->migration;
   if (!job.request.connection && !record)
     return fail_consul_job(job, false, "no migration is in progress");
@@ -210,7 +325,10 @@ consul_client(consul_client_self self, io::loop* loop,
   return {
       [=](at::call, consul_request& next) {
         auto promise = self->make_response_promise<consul_response>();
-        enqueue_consul_job(self, {std::move(next), promise});
+        auto done = [promise](const consul_response& response) mutable {
+          promise.deliver(response);
+        };
+        enqueue_consul_job(self, {std::move(next), done});
         return promise;
       },
       [=](at::unwatch, std::uint64_t ticket) {

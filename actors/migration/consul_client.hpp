@@ -2,7 +2,8 @@
 
 // A server's asynchronous client of Consul's HTTP API. It takes the addresses
 // and credentials from the migration record, keeps connections alive, and fails
-// over to the next address. A write is repeated only if it was not sent.
+// over to the next address. A write is repeated only if it was not sent, or
+// was throttled. Forwarded requests leave rate limits to their clients.
 
 #include "actors/messages/atoms.hpp"
 #include "actors/messages/published_state.hpp"
@@ -27,12 +28,13 @@ enum class consul_pool : std::uint8_t {
   requests, // forwarded requests that do not block
   watches,  // forwarded blocking queries
   polls,    // blocking queries for which `watches` has no room
+  probes,   // detect a frozen server; one connection to each
 };
 
 /// Consul accepts 200 connections per client address. Three servers stay below
 /// that even if they share an address.
-inline constexpr std::array<std::size_t, 5> consul_pool_sizes = {20, 16, 14, 32,
-                                                                 4};
+inline constexpr std::array<std::size_t, 6> consul_pool_sizes = {20, 16, 14,
+                                                                 32, 4,  16};
 
 struct consul_request {
   consul_pool pool = consul_pool::requests;
