@@ -14,6 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   auto list = bytes.substr(node.size());
   (void)http::read_consul_nodes(list);
   (void)http::read_node_versions(list);
+  (void)http::read_service_versions(list);
   (void)http::read_consul_members(list);
   auto records = http::read_consul_node("db", node, list);
   if (!records)

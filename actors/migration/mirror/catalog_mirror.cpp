@@ -14,7 +14,7 @@ constexpr span tick_interval = std::chrono::milliseconds(100);
 constexpr span survey_interval = std::chrono::milliseconds(500);
 constexpr span heartbeat_interval = std::chrono::seconds(10);
 constexpr span stale_age = std::chrono::seconds(5);
-constexpr span wait_time_max = std::chrono::seconds(30);
+constexpr span wait_time_max = std::chrono::seconds(30); // without progress
 constexpr span record_removal_time = std::chrono::seconds(15);
 constexpr std::string_view stale_note = "Stale: not updated from Consul since ";
 
@@ -45,7 +45,9 @@ void queue_local_changes(mirror_state& state) {
     return;
   // The home owns external nodes, and a rollback rewinds Consul's catalog.
   auto before = std::exchange(state.phase, newest->migration->phase);
-  if (before != state.phase && !newest->migration->pauses_writes())
+  auto epoch = std::exchange(state.epoch, newest->migration->epoch);
+  if (epoch != state.epoch ||
+      (before != state.phase && before == model::migration_phase::rolling_back))
     for (const auto& [name, tracked] : state.nodes)
       queue_node(state, name);
 }
@@ -133,30 +135,37 @@ void on_tick(mirror_ptr self) {
   state.loop->remind(self, tick_interval, at::tick::value);
 }
 
-void sync_all_nodes(mirror_ptr self, const on_status& done) {
+// Waits for the nodes that are queued or being synced.
+void await_syncs(mirror_ptr self, const on_status& done) {
   auto& state = self->state;
   queue_local_changes(state);
-  if (state.nodes.empty())
-    return done({});
-  state.waiters_deadline = state.loop->now() + wait_time_max;
-  auto remaining = std::make_shared<std::size_t>(state.nodes.size());
+  auto remaining = std::make_shared<std::size_t>(1);
   auto outcome = std::make_shared<status>();
+  auto waiter = [=](const status& ok) {
+    self->state.waiters_deadline = self->state.loop->now() + wait_time_max;
+    if (!ok)
+      *outcome = ok;
+    if (--*remaining == 0)
+      done(*outcome);
+  };
   for (auto& [name, tracked] : state.nodes) {
-    queue_node(state, name);
-    tracked.waiters.emplace_back([=](const status& ok) {
-      if (!ok)
-        *outcome = ok;
-      if (--*remaining == 0)
-        done(*outcome);
-    });
+    if (!tracked.due && !tracked.is_syncing)
+      continue;
+    if (tracked.due)
+      queue_node(state, name); // ends the pause after a failure
+    (tracked.due ? tracked.waiters : tracked.current_waiters)
+        .emplace_back(waiter);
+    ++*remaining;
   }
   self->send(self, at::flush::value);
+  waiter({});
 }
 
 void catch_up(mirror_ptr self, const on_status& done, std::size_t step = 0) {
-  constexpr std::array steps = {refresh_consul_nodes, sync_all_nodes,
-                                refresh_consul_sessions, refresh_consul_members,
-                                survey_hosts};
+  constexpr std::array steps = {
+      refresh_consul_nodes, refresh_consul_checks,   refresh_consul_services,
+      await_syncs,          refresh_consul_sessions, refresh_consul_members,
+      survey_hosts};
   if (step == steps.size())
     return done({});
   steps[step](self, [=](const status& ok) {
@@ -166,7 +175,9 @@ void catch_up(mirror_ptr self, const on_status& done, std::size_t step = 0) {
 
 void clean_up(mirror_ptr self, const on_status& done) {
   self->state.cleanup_end = instant::max();
-  sync_all_nodes(self, [=](const status& ok) {
+  for (const auto& [name, tracked] : self->state.nodes)
+    queue_node(self->state, name);
+  await_syncs(self, [=](const status& ok) {
     self->state.cleanup_end =
         self->state.loop->now() + (ok ? record_removal_time : span{});
     done(ok);

@@ -1,6 +1,6 @@
 // Finds the nodes that have changed in Consul. The lists of nodes and checks
-// name them. The list of services does not, and the public API has no list of
-// all instances, so a change of it starts a scan of all nodes.
+// name them. The list of services does not, so a change of it is looked up in
+// the list of all instances that Consul provides for its web UI.
 
 #include "actors/migration/mirror/mirror_state.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -9,8 +9,13 @@
 namespace praetor::actors::mirror {
 namespace {
 
-constexpr span scan_interval = std::chrono::milliseconds(500);
-constexpr std::size_t scan_reads_max = 6;
+// The pause after a list limits it to 10 MB per second.
+constexpr span list_pause_per_byte = std::chrono::nanoseconds(100);
+constexpr span full_scan_pause_per_node = std::chrono::milliseconds(30);
+constexpr span list_timeout = std::chrono::minutes(1);
+constexpr const char* check_list_path = "/v1/health/state/any";
+constexpr const char* service_list_path = "/v1/catalog/services";
+constexpr const char* instance_list_path = "/v1/internal/ui/nodes";
 constexpr const char* node_list_path = "/v1/catalog/nodes";
 
 using response_reader = status (*)(mirror_state&, const consul_response&);
@@ -35,7 +40,7 @@ status accept_versions(mirror_state& state, repeated_read& list,
   auto versions = http::read_node_versions(*response.body);
   if (!versions || versions->empty())
     return versions ? hidden_catalog() : versions.failure();
-  std::vector<std::pair<std::string, std::string>> changed;
+  std::vector<std::pair<std::string, std::uint64_t>> changed;
   std::ranges::set_symmetric_difference(list.versions, *versions,
                                         std::back_inserter(changed));
   for (const auto& [name, version] : changed)
@@ -79,13 +84,8 @@ status accept_nodes(mirror_state& state, const consul_response& response) {
   return accept_versions(state, state.node_list, response);
 }
 
-status accept_checks(mirror_state& state, const consul_response& response) {
-  return accept_versions(state, state.check_list, response);
-}
-
 status accept_services(mirror_state& state, const consul_response& response) {
-  if (state.service_list.watch.index() != response.index)
-    state.scan.is_needed = true;
+  state.services_index = response.index;
   return {};
 }
 
@@ -126,23 +126,76 @@ bool begin_read(mirror_ptr self, repeated_read& read) {
   return true;
 }
 
-on_status end_read(mirror_ptr self, repeated_read& read, modify_index index) {
-  return [self, &read, index](const status& ok) {
-    read.due =
-        self->state.loop->now() + (ok ? read.watch.on_success(index)
-                                      : read.watch.on_failure(ok.failure()));
+on_status end_read(mirror_ptr self, repeated_read& read, modify_index index,
+                   span pause = {}) {
+  return [self, &read, index, pause](const status& ok) {
+    read.due = self->state.loop->now() + pause +
+               (ok ? read.watch.on_success(index)
+                   : read.watch.on_failure(ok.failure()));
     start_due_syncs(self);
   };
 }
 
+span pause_after(const consul_response& list) {
+  return list_pause_per_byte * static_cast<span::rep>(list.body->size());
+}
+
+void read_list(mirror_ptr self, std::string target, const on_response& done) {
+  target += target.find('?') == std::string::npos ? "?leader" : "&leader";
+  call_consul(self, {.target = std::move(target), .timeout = list_timeout},
+              done);
+}
+
+// Queues the nodes whose last sync saw another version than the list has. These
+// lists grow with the number of instances, so they are parsed off the loop.
+on_response compare_with(mirror_ptr self, const std::string& path,
+                         result<http::node_versions> (*parse)(std::string_view),
+                         std::uint64_t tracked_node::*synced,
+                         const on_status& done) {
+  auto compare = [=](const result<http::node_versions>& listed) {
+    if (!listed || listed->empty())
+      return done(named("failed to read from Consul: " + path,
+                        listed ? hidden_catalog() : listed.failure()));
+    auto& state = self->state;
+    for (const auto& [name, version] : *listed)
+      if (!state.nodes.contains(name))
+        queue_node(state, name);
+    for (const auto& [name, tracked] : state.nodes) {
+      auto found = listed->find(name);
+      if (tracked.*synced != (found == listed->end() ? 0 : found->second))
+        queue_node(state, name);
+    }
+    done({});
+  };
+  return [=](const consul_response& response) {
+    if (!response.is_ok())
+      return compare(fail(errc::unavailable, response.error_text()));
+    self->state.list_parser.run<http::node_versions>(
+        self, [parse, body = response.body] { return parse(*body); }, compare);
+  };
+}
+
+on_response on_node_list(mirror_ptr self, const on_status& done) {
+  return read_with(self, accept_nodes, node_list_path, done);
+}
+
+on_response on_check_list(mirror_ptr self, const on_status& done) {
+  return compare_with(self, check_list_path, http::read_node_versions,
+                      &tracked_node::checks_version, done);
+}
+
+on_response on_service_list(mirror_ptr self, const on_status& done) {
+  return read_with(self, accept_services, service_list_path, done);
+}
+
 void watch_list(mirror_ptr self, repeated_read& list, const std::string& path,
-                response_reader reader) {
+                on_response (*handler)(mirror_ptr, const on_status&)) {
   if (begin_read(self, list))
-    read_consul(self, list.watch.target(path + "?wait=5s"),
-                [=, &list](const consul_response& response) {
-                  auto done = end_read(self, list, response.index);
-                  read_with(self, reader, path, done)(response);
-                });
+    read_list(self, list.watch.target(path + "?wait=5s"),
+              [=, &list](const consul_response& response) {
+                handler(self, end_read(self, list, response.index,
+                                       pause_after(response)))(response);
+              });
 }
 
 void check_contact(mirror_ptr self) {
@@ -158,23 +211,27 @@ void check_contact(mirror_ptr self) {
   });
 }
 
-void continue_scan(mirror_ptr self) {
-  auto& scan = self->state.scan;
-  while (!scan.remaining.empty() && scan.in_flight < scan_reads_max) {
-    auto name = std::move(scan.remaining.back());
-    scan.remaining.pop_back();
-    ++scan.in_flight;
-    read_consul(self, node_services_path(name),
-                [=](const consul_response& response) {
-                  auto& state = self->state;
-                  --state.scan.in_flight;
-                  // After a failure, the node's sync retries and reports it.
-                  if (state.nodes[name].services_hash !=
-                      std::hash<std::string>()(*response.body))
-                    queue_node(state, name);
-                  continue_scan(self);
-                });
-  }
+// `done` also gets the pause that must precede the next comparison.
+void compare_instances(mirror_ptr self,
+                       const std::function<void(const status&, span)>& done) {
+  auto index = self->state.services_index;
+  read_list(self, instance_list_path, [=](const consul_response& response) {
+    auto& state = self->state;
+    // The endpoint can be blocked, and one odd record can make it fail.
+    if (response.status == 403 || response.is_rejection()) {
+      for (const auto& [name, version] : state.node_list.versions)
+        queue_node(state, name);
+      state.compared_index = index;
+      return done({}, full_scan_pause_per_node * std::ssize(state.nodes));
+    }
+    compare_with(self, instance_list_path, http::read_service_versions,
+                 &tracked_node::services_version,
+                 [=, pause = pause_after(response)](const status& ok) {
+                   if (ok)
+                     self->state.compared_index = index;
+                   done(ok, pause);
+                 })(response);
+  });
 }
 
 } // namespace
@@ -209,17 +266,15 @@ std::string node_services_path(const std::string& name) {
 void watch_consul(mirror_ptr self) {
   auto& state = self->state;
   check_contact(self);
-  watch_list(self, state.node_list, node_list_path, accept_nodes);
-  watch_list(self, state.check_list, "/v1/health/state/any", accept_checks);
-  watch_list(self, state.service_list, "/v1/catalog/services", accept_services);
-  auto& scan = state.scan;
-  if (!scan.is_needed || scan.in_flight > 0 || state.loop->now() < scan.due)
-    return;
-  scan.is_needed = false;
-  scan.due = state.loop->now() + scan_interval;
-  for (const auto& [name, version] : state.node_list.versions)
-    scan.remaining.push_back(name);
-  continue_scan(self);
+  watch_list(self, state.node_list, node_list_path, on_node_list);
+  watch_list(self, state.check_list, check_list_path, on_check_list);
+  watch_list(self, state.service_list, service_list_path, on_service_list);
+  bool is_behind = state.compared_index != state.services_index ||
+                   state.instance_list.watch.job().failures > 0;
+  if (is_behind && begin_read(self, state.instance_list))
+    compare_instances(self, [=](const status& ok, span pause) {
+      end_read(self, self->state.instance_list, 0, pause)(ok);
+    });
 }
 
 bool is_connected(const mirror_state& state) {
@@ -231,7 +286,7 @@ bool is_connected(const mirror_state& state) {
 
 std::string connection_error(const mirror_state& state) {
   for (const auto* read : {&state.contact, &state.node_list, &state.check_list,
-                           &state.service_list})
+                           &state.service_list, &state.instance_list})
     if (read->watch.job().failures > 0)
       return read->watch.job().last_error.text;
   return {};
@@ -253,8 +308,20 @@ void refresh_consul_sessions(mirror_ptr self, const on_status& done) {
 }
 
 void refresh_consul_nodes(mirror_ptr self, const on_status& done) {
-  read_consul(self, node_list_path,
-              read_with(self, accept_nodes, node_list_path, done));
+  read_consul(self, node_list_path, on_node_list(self, done));
+}
+
+void refresh_consul_checks(mirror_ptr self, const on_status& done) {
+  read_list(self, check_list_path, on_check_list(self, done));
+}
+
+void refresh_consul_services(mirror_ptr self, const on_status& done) {
+  auto compare = [=](const status& listed) {
+    if (!listed || self->state.compared_index == self->state.services_index)
+      return done(listed);
+    compare_instances(self, [=](const status& ok, span) { done(ok); });
+  };
+  read_list(self, service_list_path, on_service_list(self, compare));
 }
 
 } // namespace praetor::actors::mirror

@@ -5,6 +5,7 @@
 // reads both sides anew, so it never acts on an outdated list.
 
 #include "actors/migration/bridge.hpp"
+#include "actors/runtime/blocking_worker.hpp"
 #include "http/records/migration/consul_catalog.hpp"
 #include "protocol/base/query_watch.hpp"
 
@@ -18,7 +19,9 @@ using on_status = std::function<void(const status&)>;
 /// A node that exists on at least one side.
 struct tracked_node {
   std::optional<model::node_records> base; // see `mirror_input`
-  std::size_t services_hash = 0;           // of Consul's last response
+  /// Of what the last sync read from Consul; see `http::node_versions`.
+  std::uint64_t services_version = 0;
+  std::uint64_t checks_version = 0;
   /// When the next sync may start; empty if none is needed.
   std::optional<instant> due;
   std::optional<instant> outdated_since;
@@ -27,7 +30,8 @@ struct tracked_node {
   bool is_syncing = false;
   std::string error;
   model::mirror_side error_target = model::mirror_side::praetor;
-  std::vector<on_status> waiters; // for the next sync that starts
+  std::vector<on_status> waiters;         // for the next sync that starts
+  std::vector<on_status> current_waiters; // for the running one
 };
 
 /// A request to Consul that is repeated for as long as the mirror runs.
@@ -39,14 +43,6 @@ struct repeated_read {
   query_watch watch;
   instant due{}; // `instant::max()` while in flight
   http::node_versions versions;
-};
-
-/// A pass over the services of all of Consul's nodes.
-struct service_scan {
-  bool is_needed = false;
-  instant due{};
-  std::vector<std::string> remaining;
-  std::size_t in_flight = 0;
 };
 
 struct invitation {
@@ -64,6 +60,7 @@ struct mirror_state : bridge_context {
   std::string next_turn; // the name at which the search for due nodes starts
   storage::catalog_table::record_trees seen_records;
   model::migration_phase phase = model::migration_phase::coexisting;
+  std::uint64_t epoch = 0;
   /// Until then, syncs remove copies. The mirror resumes afterwards, in case
   /// `migrate finish` has failed to remove the record.
   std::optional<instant> cleanup_end;
@@ -73,7 +70,10 @@ struct mirror_state : bridge_context {
   repeated_read node_list{*this, "migration-nodes"};
   repeated_read check_list{*this, "migration-checks"};
   repeated_read service_list{*this, "migration-services"};
-  service_scan scan;
+  repeated_read instance_list{*this, "migration-instances"};
+  modify_index services_index = 0; // the newest known one of Consul's table
+  modify_index compared_index = 0; // its value before the last `instance_list`
+  blocking_worker list_parser;
   instant contact_at{};
   bool has_marked_stale = false;
   http::consul_member_map consul_members;
@@ -114,6 +114,8 @@ void verify_access(mirror_ptr self, const on_status& done);
 void refresh_consul_members(mirror_ptr self, const on_status& done);
 void refresh_consul_sessions(mirror_ptr self, const on_status& done);
 void refresh_consul_nodes(mirror_ptr self, const on_status& done);
+void refresh_consul_checks(mirror_ptr self, const on_status& done);
+void refresh_consul_services(mirror_ptr self, const on_status& done);
 
 // -- node_sync.cpp
 

@@ -36,11 +36,11 @@ class node_sync : public std::enable_shared_from_this<node_sync> {
 public:
   node_sync(mirror_ptr self, const std::string& name)
       : self_(self), state_(self->state), name_(name),
-        tracked_(state_.nodes.at(name)), started_(state_.loop->now()),
-        waiters_(std::exchange(tracked_.waiters, {})) {}
+        tracked_(state_.nodes.at(name)), started_(state_.loop->now()) {}
 
   void start() {
     tracked_.is_syncing = true;
+    tracked_.current_waiters = std::exchange(tracked_.waiters, {});
     tracked_.due.reset();
     ++state_.syncs_in_flight;
     // Consul cannot serve names such as "a//b", even to report their absence.
@@ -100,6 +100,9 @@ private:
   }
 
   void on_services_again(const std::string& body) {
+    tracked_.services_version = http::read_service_version(body);
+    auto checks = http::read_node_versions(checks_body_);
+    tracked_.checks_version = checks ? (*checks)[name_] : 0;
     auto before = http::read_consul_node(name_, services_body_, checks_body_);
     auto after = body == services_body_
                      ? before
@@ -107,7 +110,6 @@ private:
     if (!before || !after)
       return abort(mirror_side::praetor,
                    (before ? after : before).failure().text);
-    tracked_.services_hash = std::hash<std::string>()(body);
     const auto& earlier = *before;
     auto& records = *after;
     if (body != services_body_) {
@@ -304,16 +306,17 @@ private:
     // cut-over.
     bool has_failed =
         !error_.empty() && tracked_.error_target == mirror_side::praetor;
+    auto waiters = std::exchange(tracked_.current_waiters, {});
     release();
-    for (const auto& waiter : waiters_)
+    for (const auto& waiter : waiters)
       waiter(has_failed ? fail(errc::unavailable, error_) : status());
     self_->send(self_, at::flush::value);
   }
 
   void postpone(span delay) {
     tracked_.due = state_.loop->now() + delay;
-    tracked_.waiters.insert(tracked_.waiters.end(), waiters_.begin(),
-                            waiters_.end());
+    for (auto& waiter : std::exchange(tracked_.current_waiters, {}))
+      tracked_.waiters.push_back(std::move(waiter));
     release();
   }
 
@@ -329,7 +332,6 @@ private:
   std::string name_;
   tracked_node& tracked_; // invalid after `release`
   instant started_;
-  std::vector<on_status> waiters_;
   std::set<std::string> fields_at_start_ = state_.unknown_fields;
   std::string services_body_;
   std::string checks_body_;

@@ -4,6 +4,7 @@
 #include "http/records/decode_parts.hpp"
 #include "http/records/definitions/later_records.hpp"
 #include "http/records/migration/consul_files.hpp"
+#include "http/records/migration/consul_json.hpp"
 #include "http/xds/read_json.hpp"
 #include "protocol/model/mesh/virtual_ip.hpp"
 #include "protocol/model/query.hpp"
@@ -13,13 +14,42 @@ namespace {
 
 namespace bj = boost::json;
 
-// The lists of a large cluster exceed the size limit of `parse_json`.
 result<bj::array> parse_catalog_list(std::string_view body) {
-  boost::system::error_code failure;
-  auto json = bj::parse(body, failure);
-  if (failure || !json.is_array())
+  auto json = parse_consul_json(body);
+  if (!json || !json->is_array())
     return bad_input("the response is not a JSON array");
-  return std::move(json.get_array());
+  return std::move(json->get_array());
+}
+
+// A node's version is the sum of these, so the order of a list is irrelevant.
+std::uint64_t record_version(const bj::value& record) {
+  return std::hash<std::string>()(
+      std::to_string(xds::number_of(record, "ModifyIndex")));
+}
+
+std::uint64_t services_version(const bj::value& node) {
+  std::uint64_t version = 0;
+  const auto& services = member_of(node, "Services");
+  for (const auto& service : fields_of(services))
+    version += record_version(service.value());
+  if (const auto* list = services.if_array())
+    for (const auto& service : *list)
+      version += record_version(service);
+  return version;
+}
+
+result<node_versions>
+sum_versions(std::string_view body,
+             std::uint64_t (*version_of)(const bj::value&)) {
+  node_versions versions;
+  auto read = for_each_consul_record(body, [&](const bj::value& json) {
+    if (text_of(json, "PeerName").empty())
+      versions[model::fold(text_of(json, "Node"))] += version_of(json);
+    return status();
+  });
+  if (!read)
+    return read.failure();
+  return versions;
 }
 
 result<model::node> decode_mirrored_node(const bj::value& json) {
@@ -110,14 +140,16 @@ result<std::vector<model::node>> read_consul_nodes(std::string_view body) {
 }
 
 result<node_versions> read_node_versions(std::string_view body) {
-  auto list = parse_catalog_list(body);
-  if (!list)
-    return list.failure();
-  node_versions versions;
-  for (const auto& json : *list)
-    versions[model::fold(text_of(json, "Node"))] +=
-        std::to_string(xds::number_of(json, "ModifyIndex")) + ' ';
-  return versions;
+  return sum_versions(body, record_version);
+}
+
+result<node_versions> read_service_versions(std::string_view body) {
+  return sum_versions(body, services_version);
+}
+
+std::uint64_t read_service_version(std::string_view node_body) {
+  auto json = parse_consul_json(node_body);
+  return json ? services_version(*json) : 0;
 }
 
 result<std::optional<model::node_records>>

@@ -11,10 +11,15 @@ namespace praetor::http {
 result<std::vector<model::node>> read_consul_nodes(std::string_view body);
 
 /// By node name in lower case, a value that changes with the node's records.
-using node_versions = std::map<std::string, std::string>;
+using node_versions = std::map<std::string, std::uint64_t>;
 
 /// Decodes a list of nodes, instances, checks or sessions.
 result<node_versions> read_node_versions(std::string_view body);
+
+/// Decodes `/v1/internal/ui/nodes`. The versions cover only the services.
+result<node_versions> read_service_versions(std::string_view body);
+/// The same version, from the response of `/v1/catalog/node/NAME`.
+std::uint64_t read_service_version(std::string_view node_body);
 
 /// Decodes `/v1/catalog/node/NAME` and `/v1/health/node/NAME`. A record with
 /// fields that praetor rejects is reduced to those that discovery needs.
