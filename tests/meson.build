@@ -204,6 +204,7 @@ e2e_extended = e2e_sanitized + [
   'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
   'reverse_proxy_test',
   # Several clusters.
+  'migration_bridge_test', 'restore_findings_test',
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
   'peering_mesh_test', 'peering_stream_test', 'peering_traffic_test',

@@ -106,6 +106,10 @@ std::vector<row> migration_rows(const json::value& report) {
                     "failing: " + printable(text_of(report, "FenceError"))});
   else if (!fence.empty() && fence != "none")
     rows.push_back({"Consul's fence:", fence});
+  for (const auto& [member, label] : migration_copies)
+    for (const auto& record :
+         printable_items(member_of(report, member), "Skipped"))
+      rows.push_back({"Not copied:", record});
   if (auto pause = duration_in(report, "PauseSeconds"); pause > span{})
     rows.push_back({"Last pause of writes:", format_duration(pause)});
   if (auto failure = text_of(report, "Failure"); !failure.empty())

@@ -78,8 +78,9 @@ void report_direction(const mirror_state& state, model::mirror_side target,
   for (const auto& [name, tracked] : state.nodes) {
     if (!tracked.error.empty() && tracked.error_target != target)
       continue;
-    current_at =
-        std::min(current_at, tracked.outdated_since.value_or(current_at));
+    if (!tracked.is_rejected)
+      current_at =
+          std::min(current_at, tracked.outdated_since.value_or(current_at));
     if (failure.empty())
       failure = tracked.error;
   }
@@ -118,6 +119,7 @@ void on_tick(mirror_ptr self) {
   if (now >= state.members_due) {
     state.members_due = now + survey_interval;
     survey_hosts(self, warn_on_failure);
+    report_jobs(state);
   }
   if (state.cleanup_end && now >= *state.cleanup_end) {
     state.cleanup_end.reset();
@@ -166,8 +168,10 @@ void catch_up(mirror_ptr self, const on_status& done, std::size_t step = 0) {
       refresh_consul_nodes, refresh_consul_checks,   refresh_consul_services,
       await_syncs,          refresh_consul_sessions, refresh_consul_members,
       survey_hosts};
-  if (step == steps.size())
+  if (step == steps.size()) {
+    report_jobs(self->state);
     return done({});
+  }
   steps[step](self, [=](const status& ok) {
     ok ? catch_up(self, done, step + 1) : done(ok);
   });

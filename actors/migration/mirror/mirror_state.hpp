@@ -29,6 +29,10 @@ struct tracked_node {
   std::optional<instant> grace_end;
   bool is_syncing = false;
   std::string error;
+  /// The records cause the error, so it lasts until they change.
+  bool is_rejected = false;
+  span retry_delay{};
+  std::vector<std::string> skipped; // see `http::read_consul_node`
   model::mirror_side error_target = model::mirror_side::praetor;
   std::vector<on_status> waiters;         // for the next sync that starts
   std::vector<on_status> current_waiters; // for the running one
@@ -53,6 +57,9 @@ struct invitation {
 /// All maps have node names in lower case as keys, unless noted otherwise.
 struct mirror_state : bridge_context {
   mirror_state() = default;
+  mirror_state(const mirror_state&) = delete;
+  mirror_state& operator=(const mirror_state&) = delete;
+  ~mirror_state();
   static inline const char* name = "catalog_mirror";
 
   std::map<std::string, tracked_node> nodes;
@@ -123,6 +130,12 @@ void queue_node(mirror_state& state, const std::string& name);
 void start_due_syncs(mirror_ptr self);
 void write_locally(mirror_ptr self, const model::command& change,
                    const on_status& done);
+
+// -- reports.cpp
+
+/// Updates the skipped records in `progress`, and reports all of the bridge's
+/// copies to the job board.
+void report_jobs(const mirror_state& state);
 
 // -- hosts.cpp
 

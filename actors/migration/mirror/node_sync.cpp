@@ -17,6 +17,7 @@ constexpr std::size_t unknown_fields_max = 64;
 // Long enough for gossip to bring a new member to its leader.
 constexpr span agent_grace_time = std::chrono::seconds(2);
 constexpr span postpone_interval = std::chrono::milliseconds(200);
+constexpr span rejected_retry_max = std::chrono::seconds(30);
 constexpr span member_list_timeout = std::chrono::seconds(2);
 
 std::optional<model::node_records>
@@ -30,6 +31,12 @@ local_records(const storage::catalog_table& catalog, const std::string& name) {
   for (const auto& check : catalog.checks_of_node(name))
     records.checks.emplace(check->id, *check);
   return records;
+}
+
+bool is_about_record(const error& failure) {
+  return failure.code == errc::bad_input || failure.code == errc::not_found ||
+         failure.code == errc::too_large || failure.code == errc::conflict ||
+         failure.code == errc::unsupported;
 }
 
 class node_sync : public std::enable_shared_from_this<node_sync> {
@@ -60,6 +67,8 @@ private:
   void get(std::string path, void (node_sync::*next)(const std::string&)) {
     read_consul(self_, std::move(path),
                 [sync = shared_from_this(), next](const auto& response) {
+                  if (response.is_rejection())
+                    return sync->skip_node(response.error_text());
                   if (!response.is_ok())
                     return sync->abort(mirror_side::praetor,
                                        response.error_text());
@@ -103,13 +112,14 @@ private:
     tracked_.services_version = http::read_service_version(body);
     auto checks = http::read_node_versions(checks_body_);
     tracked_.checks_version = checks ? (*checks)[name_] : 0;
-    auto before = http::read_consul_node(name_, services_body_, checks_body_);
+    tracked_.skipped.clear();
+    auto before = http::read_consul_node(name_, services_body_, checks_body_,
+                                         &tracked_.skipped);
     auto after = body == services_body_
                      ? before
                      : http::read_consul_node(name_, body, checks_body_);
     if (!before || !after)
-      return abort(mirror_side::praetor,
-                   (before ? after : before).failure().text);
+      return skip_node((before ? after : before).failure().text);
     const auto& earlier = *before;
     auto& records = *after;
     if (body != services_body_) {
@@ -122,6 +132,10 @@ private:
                     });
       queue_node(state_, name_);
     }
+    // JSON has this character in place of bytes that are not UTF-8.
+    if (!records && state_.node_list.versions.contains(name_) &&
+        name_.find("\uFFFD") != std::string::npos)
+      return skip_node("its name is not UTF-8");
     // The list of nodes tells a deregistration from the loss of the catalog.
     if (!records && state_.node_list.versions.contains(name_) &&
         !state_.is_cleaning_up())
@@ -163,6 +177,8 @@ private:
   void decide(const model::mirror_input& input) {
     plan_ = state_.is_cleaning_up() ? model::plan_mirror_cleanup(input)
                                     : model::plan_mirror(input);
+    if (plan_.merged)
+      input_ = input;
     if (plan_.has_two_agents)
       return abort(mirror_side::praetor,
                    "an agent with this name is alive on both sides");
@@ -247,7 +263,8 @@ private:
       return write_locally(
           self_, change, [sync = shared_from_this()](const status& ok) {
             if (!ok)
-              sync->record_error(mirror_side::praetor, ok.failure().text);
+              sync->on_write_error(ok.failure().text,
+                                   is_about_record(ok.failure()));
             sync->write_next();
           });
     // The host may have started Consul again, and registered itself.
@@ -275,8 +292,28 @@ private:
     }
     if (response.failure.code != errc::ok)
       return abort(mirror_side::consul, response.error_text());
-    record_error(mirror_side::consul, response.error_text());
+    on_write_error(response.error_text(), response.is_rejection());
     write_next();
+  }
+
+  void on_write_error(const std::string& cause, bool is_rejection) {
+    const auto& step = plan_.writes[next_write_ - 1];
+    const auto* change = std::get_if<model::catalog_register>(&step.change);
+    record_error(step.target,
+                 change && change->service
+                     ? "service " + change->service->id + ": " + cause
+                     : cause);
+    has_temporary_error_ |= !is_rejection;
+    has_new_base_ &= is_rejection && exclude_from_base(plan_, input_, step);
+  }
+
+  void skip_node(const std::string& cause) {
+    record_error(state_.node_list.versions.contains(name_)
+                     ? mirror_side::praetor
+                     : mirror_side::consul,
+                 cause);
+    has_new_base_ = false;
+    complete();
   }
 
   void record_error(mirror_side target, const std::string& cause) {
@@ -290,22 +327,30 @@ private:
 
   void abort(mirror_side target, const std::string& cause) {
     record_error(target, cause);
+    has_temporary_error_ = true;
+    has_new_base_ = false;
     complete();
   }
 
   void complete() {
     tracked_.error = error_;
-    if (error_.empty()) {
+    tracked_.is_rejected = !error_.empty() && !has_temporary_error_;
+    tracked_.retry_delay = tracked_.is_rejected
+                               ? std::min(tracked_.retry_delay + retry_interval,
+                                          rejected_retry_max)
+                               : retry_interval;
+    if (has_new_base_)
       tracked_.base = std::move(plan_.merged);
+    if (error_.empty()) {
       tracked_.outdated_since =
           tracked_.due ? std::optional(started_) : std::nullopt;
     } else if (!tracked_.due) {
-      tracked_.due = state_.loop->now() + retry_interval;
+      tracked_.due = state_.loop->now() + tracked_.retry_delay;
     }
-    // A record that Consul rejects is safe in praetor, and must not prevent the
-    // cut-over.
+    // Commands find rejected records in the progress. What Consul lacks is safe
+    // in praetor, and must not prevent the cut-over.
     bool has_failed =
-        !error_.empty() && tracked_.error_target == mirror_side::praetor;
+        has_temporary_error_ && tracked_.error_target == mirror_side::praetor;
     auto waiters = std::exchange(tracked_.current_waiters, {});
     release();
     for (const auto& waiter : waiters)
@@ -336,10 +381,13 @@ private:
   std::string services_body_;
   std::string checks_body_;
   bool is_gone_ = false;
+  model::mirror_input input_; // of an external node
   model::mirror_plan plan_;
   std::size_t next_server_ = 0;
   std::size_t next_write_ = 0;
   std::string error_;
+  bool has_temporary_error_ = false;
+  bool has_new_base_ = true;
 };
 
 } // namespace

@@ -205,7 +205,8 @@ status consul_replica::update(mover_round& round) {
 }
 
 status consul_replica::update_acls(mover_round& round, modify_index index) {
-  if (!copied_ || (index == copied_->acls && round.io().now() < acl_retry_))
+  if (!copied_ || index == 0 ||
+      (index == copied_->acls && round.io().now() < acl_retry_))
     return {};
   auto skipped = read_consul_acls(round, source_.acl);
   if (!skipped)

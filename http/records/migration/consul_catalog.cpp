@@ -92,24 +92,36 @@ bj::value discovery_fields(const bj::value& json) {
   return fields;
 }
 
-template <class Record, class Decoder>
-status add_mirrored_record(const bj::value& json, Decoder decode,
-                           std::map<std::string, Record>& records) {
-  Record record;
-  decode_errors errors;
-  decode(json, {}, errors, parts::dialect::catalog, record);
-  if (errors.failed()) {
-    record = {};
-    errors = {};
-    decode(discovery_fields(json), {}, errors, parts::dialect::catalog, record);
+struct mirrored_record_reader {
+  std::size_t depth_max = consul_record_depth_max;
+  std::vector<std::string> skipped;
+
+  template <class Record, class Decoder>
+  status add(const std::string& label, const bj::value& json, Decoder decode,
+             std::map<std::string, Record>& records) {
+    auto store = [&](const bj::value& fields) -> status {
+      if (auto ok = check_nesting(fields, depth_max); !ok)
+        return ok;
+      Record record;
+      decode_errors errors;
+      decode(fields, {}, errors, parts::dialect::catalog, record);
+      if (record.id.empty())
+        errors.save("a service or check has no ID");
+      if (errors.failed())
+        return bad_input(errors.text());
+      records[record.id] = record;
+      return {};
+    };
+    auto whole = store(json);
+    if (whole)
+      return {};
+    auto reduced = store(discovery_fields(json));
+    skipped.push_back(
+        label + (reduced ? ": skipped its configuration: " : ": skipped: ") +
+        whole.failure().text);
+    return reduced;
   }
-  if (record.id.empty())
-    errors.save("a service or check has no ID");
-  if (errors.failed())
-    return bad_input(errors.text());
-  records[record.id] = record;
-  return {};
-}
+};
 
 // Serf's numbers.
 gossip::member_status serf_member_status(std::uint64_t number) {
@@ -154,9 +166,10 @@ std::uint64_t read_service_version(std::string_view node_body) {
 
 result<std::optional<model::node_records>>
 read_consul_node(std::string_view name, std::string_view node_body,
-                 std::string_view checks_body) {
+                 std::string_view checks_body,
+                 std::vector<std::string>* skipped) {
   const std::optional<model::node_records> absent;
-  auto json = parse_json(node_body);
+  auto json = parse_consul_json(node_body);
   auto checks = parse_catalog_list(checks_body);
   if (!json || !checks)
     return json ? checks.failure() : json.failure();
@@ -169,18 +182,22 @@ read_consul_node(std::string_view name, std::string_view node_body,
   if (!model::equal_folded(node->name, name))
     return absent;
   model::node_records records{*std::move(node), {}, {}};
-  if (const auto* services = member_of(*json, "Services").if_object())
-    for (const auto& member : *services)
-      if (auto ok =
-              add_mirrored_record(without_central_upstreams(member.value()),
-                                  parts::node_service, records.services);
-          !ok)
-        return ok.failure();
+  mirrored_record_reader reader;
+  // A reduced copy of our own record would look like a change in Consul.
+  if (is_copy_from(model::mirror_side::praetor, records.node))
+    reader.depth_max = json_depth_max;
+  for (const auto& member : fields_of(member_of(*json, "Services")))
+    std::ignore = reader.add("service " + std::string(member.key()),
+                             without_central_upstreams(member.value()),
+                             parts::node_service, records.services);
+  // Without one of its checks, a service could look healthy.
   for (const auto& check : *checks)
-    if (auto ok =
-            add_mirrored_record(check, parts::health_check, records.checks);
+    if (auto ok = reader.add("check " + text_of(check, "CheckID"), check,
+                             parts::health_check, records.checks);
         !ok)
       return ok.failure();
+  if (skipped)
+    *skipped = std::move(reader.skipped);
   // Consul ignores case when it links a check to its service.
   for (auto& [check_id, check] : records.checks)
     for (const auto& [service_id, service] : records.services)

@@ -22,10 +22,12 @@ result<node_versions> read_service_versions(std::string_view body);
 std::uint64_t read_service_version(std::string_view node_body);
 
 /// Decodes `/v1/catalog/node/NAME` and `/v1/health/node/NAME`. A record with
-/// fields that praetor rejects is reduced to those that discovery needs.
+/// fields that praetor rejects is reduced to those that discovery needs. If
+/// that fails too, a service is omitted. `skipped` names both.
 result<std::optional<model::node_records>>
 read_consul_node(std::string_view name, std::string_view node_body,
-                 std::string_view checks_body);
+                 std::string_view checks_body,
+                 std::vector<std::string>* skipped = nullptr);
 
 struct consul_member {
   std::string name;

@@ -169,6 +169,11 @@ rendered_ptr render_migration(const migration_report& report, bool pretty) {
     write_seconds("LagSeconds", report.lag(*copy));
     json.field("Error", copy->error);
     json.field("Errors", copy->error_count);
+    json.key("Skipped");
+    json.begin_array();
+    for (const auto& skipped : copy->skipped)
+      json.string(skipped);
+    json.end_array();
     json.end_object();
   }
   json.end_object();

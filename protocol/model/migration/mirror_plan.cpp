@@ -357,6 +357,23 @@ mirror_plan plan_mirror(const mirror_input& input) {
   return no_writes;
 }
 
+bool exclude_from_base(mirror_plan& plan, const mirror_input& input,
+                       const mirror_write& rejected) {
+  const auto* change = std::get_if<catalog_register>(&rejected.change);
+  if (!plan.merged || !change || !change->skip_node_update)
+    return false;
+  auto stored = records_on(rejected.target, input).value_or(node_records());
+  auto revert = [](auto& base, auto& target, const std::string& id) {
+    base.erase(id);
+    base.insert(target.extract(id));
+  };
+  if (change->service)
+    revert(plan.merged->services, stored.services, change->service->id);
+  for (const auto& health : change->checks)
+    revert(plan.merged->checks, stored.checks, health.id);
+  return true;
+}
+
 mirror_plan plan_mirror_cleanup(const mirror_input& input) {
   mirror_plan plan;
   for (auto side : {mirror_side::praetor, mirror_side::consul}) {

@@ -66,6 +66,11 @@ struct mirror_plan {
 
 mirror_plan plan_mirror(const mirror_input& input);
 
+/// Takes a rejected service out of `plan.merged`, so that the node's other
+/// records can still be merged. Returns false if the write concerns the node.
+bool exclude_from_base(mirror_plan& plan, const mirror_input& input,
+                       const mirror_write& rejected);
+
 /// Ends the mirroring: removes copies of agents, and keeps external nodes on
 /// both sides without the mark.
 mirror_plan plan_mirror_cleanup(const mirror_input& input);

@@ -19,6 +19,8 @@ struct sync_progress {
   std::optional<instant> current_at;
   std::string error; // empty while the copy works
   std::uint64_t error_count = 0;
+  /// The records that the copy omits or cannot honor, each with the cause.
+  std::vector<std::string> skipped;
 };
 
 /// The last attempt to fence Consul, which follows a cut-over.

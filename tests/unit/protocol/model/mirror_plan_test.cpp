@@ -94,4 +94,20 @@ TEST_CASE("a new leader's mirror trusts the original, or keeps both sides") {
   CHECK(merges_to(input, external({{"new", 1}})));
 }
 
+TEST_CASE("a rejected service does not stop the merging of its node") {
+  mirror_input input;
+  input.base = input.consul = input.praetor =
+      node_records{{.name = "db"}, {}, {}};
+  input.praetor->services["odd"].id = "odd";
+  for (int port : {1, 2}) {
+    input.consul->services["sql"] = {.id = "sql", .port = port};
+    auto plan = plan_mirror(input);
+    input.praetor = plan.merged;
+    CHECK(input.praetor->services.contains("odd"));
+    CHECK(input.praetor->services.at("sql").port == port);
+    REQUIRE(exclude_from_base(plan, input, plan.writes.back()));
+    input.base = plan.merged;
+  }
+}
+
 } // namespace mirror_plan_test
