@@ -18,6 +18,9 @@ public:
   result<std::string> prepare_forced_finish(const mover_io& io);
   /// Exempts the next search for direct writes to Consul from its rate limit.
   void allow_scan_now() { next_scan_ = {}; }
+  const std::vector<std::string>& skipped() const {
+    return replica_.unsupported();
+  }
   const model::fence_progress& fence() const { return fence_; }
 
 private:

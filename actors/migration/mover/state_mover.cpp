@@ -108,8 +108,7 @@ rescue_directory rescue_directory_of(const agent_config& config) {
 
 std::vector<std::string>
 unmirrored_records(const model::migration_progress& progress) {
-  std::vector<std::string> labels;
-  labels.reserve(progress.consul_hosts.size());
+  auto labels = progress.from_consul.skipped;
   for (const auto& host : progress.consul_hosts)
     labels.push_back("the services and sessions of host " + host);
   return labels;
@@ -180,22 +179,25 @@ void start_mover_round(state_mover_ptr self) {
     return;
   state.context.loop->cancel(state.timer);
   auto fence = std::make_shared<model::fence_progress>();
-  auto job = [core = state.core, io = worker_io(self), fence,
+  auto skipped = std::make_shared<std::vector<std::string>>();
+  auto job = [core = state.core, io = worker_io(self), fence, skipped,
               is_awaited = !state.waiting.empty()] {
     // `migrate finish` must learn of every direct write.
     if (is_awaited)
       core->allow_scan_now();
     auto warnings = core->run_round(io);
     *fence = core->fence();
+    *skipped = core->skipped();
     return warnings;
   };
   state.worker.run<std::vector<std::string>>(
       self, job,
-      [self, &state, fence,
+      [self, &state, fence, skipped,
        waiting = std::exchange(state.waiting, {})](const auto& warnings) {
         state.is_running = false;
         report_mover_round(state.context, warnings);
         report_fence(state.context, *fence);
+        state.context.progress->replica.skipped = *skipped;
         for (auto promise : waiting)
           promise.deliver(warnings ? error{errc::ok, {}} : warnings.failure());
         auto delay = warnings ? mover_poll_interval : mover_retry_interval;

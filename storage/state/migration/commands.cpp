@@ -41,6 +41,17 @@ error step_in_progress(const model::migration& record) {
           " is in progress; see 'praetor migrate status'");
 }
 
+error records_remain(const std::vector<std::string>& skipped) {
+  constexpr std::size_t shown_max = 10;
+  std::string text = "praetor cannot store ";
+  for (std::size_t i = 0; i < std::min(skipped.size(), shown_max); ++i)
+    text += skipped[i] + "; ";
+  return fail(
+      errc::conflict,
+      text + "change the records that 'praetor migrate status' lists, or use "
+             "-force to save them to a file and continue without them");
+}
+
 status check_abandonment(const model::migration_progress& progress) {
   auto hosts = progress.praetor_hosts;
   std::ranges::copy(progress.failed_praetor_hosts, std::back_inserter(hosts));
@@ -56,6 +67,8 @@ status check_completion(const model::migration_progress& progress) {
     return hosts_remain("Consul", progress.consul_hosts,
                         "run 'praetor migrate host' on each, or use -force to "
                         "finish without their services");
+  if (!progress.from_consul.skipped.empty())
+    return records_remain(progress.from_consul.skipped);
   // After a cut-over, every warning names data that only Consul has.
   if (!progress.warnings.empty())
     return fail(
@@ -112,6 +125,8 @@ plan_cutover(model::migration record, const model::migration_progress& progress,
       return hosts_remain("Consul", progress.consul_hosts,
                           "move the services and sessions of these servers to "
                           "other hosts, or use -force");
+    if (!force && !progress.from_consul.skipped.empty())
+      return records_remain(progress.from_consul.skipped);
     begin_phase(record, migration_phase::copying, force);
     record.warnings.clear();
   }

@@ -54,7 +54,7 @@ status acl_fence::update(mover_round& round, modify_index index) {
   if (consul_.size() == 0)
     consul_ = round.local().acl;
   if (auto read = read_consul_acls(round, consul_); !read)
-    return read;
+    return read.failure();
   auto plan = storage::plan_acl_fence(consul_, round.record().consul.token,
                                       round.io().allows_by_default);
   auto policy_id = store_policy(round, plan.rules);
