@@ -12,9 +12,10 @@ namespace {
 
 // Writes that take longer than this fail with an unknown outcome.
 constexpr span cutover_drain_time = std::chrono::milliseconds(150);
+// A large state may instead take three times as long as its first snapshot.
 constexpr span cutover_pause_max = std::chrono::seconds(20);
 // Consul builds a list in memory, and does not compress it.
-constexpr std::size_t listed_state_bytes_max = std::size_t{128} << 20;
+constexpr std::size_t listed_state_bytes_max = std::size_t{256} << 20;
 
 status enter_phase(mover_round& round, model::migration_phase phase) {
   auto record = round.record();
@@ -116,10 +117,10 @@ status make_praetor_home(mover_round& round, model::migration record,
 }
 
 status pause_and_switch(mover_round& round, consul_replica& replica,
-                        const consul_snapshot& precopied) {
+                        const consul_snapshot& precopied, span snapshot_time) {
   using enum model::migration_phase;
   auto paused_at = round.io().now();
-  round.limit_time(cutover_pause_max);
+  round.limit_time(std::max(cutover_pause_max, 3 * snapshot_time));
   if (auto entered = enter_phase(round, draining); !entered)
     return entered;
   round.io().sleep(cutover_drain_time);
@@ -151,7 +152,9 @@ status run_cutover(mover_round& round, consul_replica& replica) {
     prepared = remove_stale_sessions(round);
   if (!prepared)
     return prepared;
+  auto started_at = round.io().now();
   auto snapshot = replica.reload(round);
+  auto snapshot_time = round.io().now() - started_at;
   if (!snapshot)
     return snapshot.failure();
   prepared = copy_keys(round, replica, snapshot->content.made);
@@ -160,7 +163,8 @@ status run_cutover(mover_round& round, consul_replica& replica) {
   // Changed configuration needs another snapshot, best taken before the pause.
   if (prepared)
     prepared = replica.update(round);
-  return prepared ? pause_and_switch(round, replica, *snapshot) : prepared;
+  return prepared ? pause_and_switch(round, replica, *snapshot, snapshot_time)
+                  : prepared;
 }
 
 } // namespace praetor::actors

@@ -285,6 +285,10 @@ status run_rollback(mover_round& round, consul_replica& replica) {
   auto base = replica.read_snapshot(round);
   if (!base)
     return base.failure();
+  // A restore and up to three more snapshots follow.
+  if (auto needed = 6 * (round.io().now() - paused_at);
+      needed > rollback_pause_max)
+    round.limit_time(needed);
   if (auto prepared = prepare_rollback(round, base->content); !prepared)
     return prepared;
   // The archive must contain the config entries that were just exported.
