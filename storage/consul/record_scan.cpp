@@ -90,6 +90,8 @@ std::string_view native_record_type(state_record kind, byte_reader body) {
     return "Peering";
   case state_record::migration:
     return "Migration";
+  case state_record::enrollment:
+    return "Enrollment";
   case state_record::journal:
     return "ChangeHistory";
   case state_record::key_limit:
