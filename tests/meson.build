@@ -209,6 +209,7 @@ e2e_extended = e2e_sanitized + [
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
   'peering_mesh_test', 'peering_stream_test', 'peering_traffic_test',
   # Packages, containers, namespaces or root.
+  'secure_cluster_test',
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   'nat_test',
