@@ -8,6 +8,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/pki/host_certificates.hpp"
+#include "http/records/operator/rotation.hpp"
 #include "protocol/base/uuid.hpp"
 #include "storage/state/enrollment/table.hpp"
 
@@ -15,17 +16,7 @@ namespace praetor::actors {
 namespace {
 
 using cluster_verb = http::cluster_action::verb_of;
-
-http::rendered_ptr render_cluster_failure(const error& failure) {
-  auto code = http::status_of(failure.code);
-  if (failure.code == errc::bad_input)
-    code = 400;
-  else if (failure.code == errc::not_found)
-    code = 404;
-  else if (failure.code == errc::conflict)
-    code = 409;
-  return http::error_reply(code, failure.text);
-}
+using http::render_cluster_failure;
 
 // A join token yields ACL tokens, so operator:write alone is not enough.
 status authorize_cluster_action(const model::rights& rights,

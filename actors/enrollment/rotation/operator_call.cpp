@@ -129,7 +129,7 @@ private:
   }
 
   void reject(const error& cause) const {
-    to_.answer(http::render_rotation_error(cause));
+    to_.answer(http::render_cluster_failure(cause));
   }
 
   open_request to_;

@@ -15,7 +15,12 @@ result<boost::json::value> call_cluster(const client::client& api,
   request.timeout = std::chrono::minutes(1);
   if (!body.empty())
     request.body = boost::json::serialize(body);
-  auto response = api.call(request);
+  return cluster_response(api, api.call(request));
+}
+
+result<boost::json::value>
+cluster_response(const client::client& api,
+                 const result<client::response>& response) {
   if (!response)
     return response.failure();
   auto text = trimmed(response->body);

@@ -14,6 +14,10 @@ result<boost::json::value> call_cluster(const client::client& api,
                                         const char* method,
                                         const std::string& path,
                                         const boost::json::object& body = {});
+/// Decodes a response as `call_cluster` does.
+result<boost::json::value>
+cluster_response(const client::client& api,
+                 const result<client::response>& response);
 
 /// As `call::parse`, for an optional argument with flags on either side.
 std::optional<int> parse_around_argument(call& c, std::string& argument);

@@ -3,8 +3,8 @@
 
 #include "protocol/model/enrollment/rotation.hpp"
 
+#include "http/cli/cluster/api.hpp"
 #include "http/cli/commands.hpp"
-#include "http/client/json.hpp"
 #include "http/json/members.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -25,19 +25,22 @@ constexpr auto rotation_retry_time = std::chrono::seconds(60);
 
 /// Repeats the request after server errors, and after connection errors if the
 /// agent was reached before.
-result<json::value> fetch_across_elections(const client::client& api,
+result<json::value> fetch_across_elections(call& c, const client::client& api,
                                            client::request request,
                                            bool was_reached) {
   auto deadline = std::chrono::steady_clock::now() + rotation_retry_time;
   request.timeout = rotation_retry_time;
-  for (;;) {
+  for (bool has_warned = false;; has_warned = true) {
     auto response = api.call(request);
     const bool is_transient = response ? response->status == 429 ||
                                              response->status == 500 ||
                                              response->status == 503
                                        : was_reached;
+    auto body = cluster_response(api, response);
     if (!is_transient || std::chrono::steady_clock::now() >= deadline)
-      return client::json_body(response);
+      return body;
+    if (!has_warned)
+      c.warn(body.failure().text + "; retrying");
     std::this_thread::sleep_for(rotation_poll);
   }
 }
@@ -81,7 +84,8 @@ result<json::value> follow_rotation(call& c, const client::client& api,
                                     span timeout) {
   auto started = std::chrono::steady_clock::now();
   for (std::string shown;; std::this_thread::sleep_for(rotation_poll)) {
-    auto progress = fetch_across_elections(api, api.read(rotation_path), true);
+    auto progress =
+        fetch_across_elections(c, api, api.read(rotation_path), true);
     if (!progress || truth_of(*progress, "Done") ||
         (!text_of(*progress, "Blocked").empty() &&
          rotation_hosts(*progress, "Revoking").empty()))
@@ -114,7 +118,8 @@ int conclude_rotation(call& c, const result<json::value>& progress,
     c.say("Missing hosts, which get the new keys when they return: " + names);
   if (auto names = rotation_hosts(*progress, "Waiting"); !names.empty())
     c.say("Live hosts that have not confirmed the new keys: " + names);
-  return 0;
+  return c.say("Earlier backups have the old keys. Save a new one with "
+               "'praetor snapshot save FILE'.");
 }
 
 void declare_rotation_timeout(call& c, span& timeout) {
@@ -137,7 +142,8 @@ int rotate_cluster_key(call& c, const char* field, const std::string& name) {
     return api.exit_code();
   auto request = api->write("POST", rotation_path);
   request.body = json::serialize(json::object{{field, true}, {"Force", force}});
-  if (auto accepted = fetch_across_elections(*api, request, false); !accepted)
+  if (auto accepted = fetch_across_elections(c, *api, request, false);
+      !accepted)
     return c.refuse("Error rotating the " + name, accepted);
   return conclude_rotation(c, follow_rotation(c, *api, timeout),
                            "Rotated the " + name + ".");
@@ -168,9 +174,8 @@ void await_revoked_member(call& c, const client::client& api,
     show_rotation_line(c, "Removing " + node + " from the members");
   while (is_member()) {
     if (std::chrono::steady_clock::now() >= deadline) {
-      c.to.err << "Warning: " << node
-               << " is still a gossip member. Check that "
-               << "all agents require gossip encryption.\n";
+      c.warn(node + " is still a gossip member. Check that all agents require "
+                    "gossip encryption.");
       return;
     }
     std::this_thread::sleep_for(std::chrono::seconds(1));
@@ -185,19 +190,20 @@ int cluster_revoke(call& c) {
       "keep-join-token", keep_token,
       "Do not revoke the join token that the host used. With it, the "
       "host can join under another name.");
-  auto api = c.begin([&]() -> std::string {
-    return c.arguments().empty() || c.arguments()[0].empty()
-               ? "Missing NODE argument"
-               : c.excess(1);
-  });
-  if (!api)
-    return api.exit_code();
+  std::string name;
+  if (auto code = parse_around_argument(c, name))
+    return *code;
+  if (name.empty())
+    return c.misuse("Missing NODE argument");
+  const auto* api = c.connect();
+  if (api == nullptr)
+    return 1;
   auto agent = fetch(*api, {.path = "/v1/agent/self"});
   auto request = api->write("DELETE", "/v1/operator/cluster/host/");
-  request.id = c.arguments()[0];
+  request.id = name;
   if (keep_token)
     request.body = R"({"KeepJoinToken":true})";
-  auto host = fetch_across_elections(*api, request, false);
+  auto host = fetch_across_elections(c, *api, request, false);
   if (!host)
     return c.refuse("Error revoking the host", host);
   auto node = text_of(*host, "Node");

@@ -107,7 +107,7 @@ rendered_ptr render_revocation(const model::host_record& host,
   return json_reply(std::move(body), pretty);
 }
 
-rendered_ptr render_rotation_error(const error& cause) {
+rendered_ptr render_cluster_failure(const error& cause) {
   switch (cause.code) {
   case errc::bad_input:
     return error_reply(400, cause.text);

@@ -23,6 +23,6 @@ rendered_ptr render_rotation(const model::rotation_progress& progress,
 /// `join_token_id` is empty unless this request has revoked a join token.
 rendered_ptr render_revocation(const model::host_record& host,
                                const std::string& join_token_id, bool pretty);
-rendered_ptr render_rotation_error(const error& cause);
+rendered_ptr render_cluster_failure(const error& cause);
 
 } // namespace praetor::http
