@@ -222,6 +222,14 @@ def lifecycle(binary, home):
         web3.headers = web1.headers
         await_cluster(servers, [web1, web3])
         load.verify()
+
+        web3.stop(signal.SIGINT)
+        eventually("an absent host", lambda: "web3" in servers[0].admin(
+            "cluster", "revoke", "-absent").ok().out)
+        servers[0].admin("cluster", "revoke", "-absent", "-yes").ok()
+        equal({host["Node"] for host in web1.get(CLUSTER)["Hosts"]
+               if not host["Revoked"]}, names([*servers, web1]))
+        load.verify()
     finally:
         load.stopped.set()
 

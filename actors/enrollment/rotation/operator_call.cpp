@@ -44,19 +44,26 @@ private:
     if (action_.verb == http::cluster_action::verb_of::revoke_host)
       return revoke(*state, survey);
     if (action_.verb == http::cluster_action::verb_of::rotate)
-      return rotate(*trust, survey);
+      return rotate(*state, survey);
     to_.answer(http::render_rotation(model::rotation_of(*trust), survey,
                                      action_.pretty));
     return {};
   }
 
-  status rotate(const model::cluster_trust& trust,
+  status rotate(const storage::state& state,
                 const model::rotation_survey& survey) {
     auto options = http::decode_rotation_options(action_.body);
     if (!options)
       return options.failure();
-    auto next =
-        model::request_rotation(trust, survey, options->keys, options->force);
+    if (options->revoke_absent && !survey.absent.empty()) {
+      revoke_absent(state, survey);
+      return {};
+    }
+    const auto& trust = *state.enrollment->trust;
+    auto next = options->revoke_absent
+                    ? model::rekey_after_revocations(trust)
+                    : model::request_rotation(trust, survey, options->keys,
+                                              options->force);
     if (!next)
       return next.failure();
     update(trust, *next,
@@ -86,11 +93,41 @@ private:
       commit(model::join_token_revoke{token->id}, nullptr);
       return {};
     }
-    log::info("agent.server.rotation: revoking a host: node={} id={}",
-              host->node, host->id);
+    log_revocation(*host);
     update(trust, *next,
            http::render_revocation(*host, revoked_token_, action_.pretty));
     return {};
+  }
+
+  // Bypasses the trust, because every change of that wakes all hosts. The last
+  // write of a batch starts the next batch, which includes any that failed.
+  void revoke_absent(const storage::state& state,
+                     const model::rotation_survey& survey) {
+    constexpr std::size_t batch_max = 256;
+    if (std::exchange(absent_before_, survey.absent.size()) !=
+        survey.absent.size())
+      attempts_ = 0;
+    auto count = std::min(survey.absent.size(), batch_max);
+    for (std::size_t i = 0; i < count; ++i) {
+      auto host = storage::find_host_by_name(state, survey.absent[i]);
+      log_revocation(*host);
+      const model::host_revoke change{host->id, survey.now};
+      if (i + 1 == count)
+        commit(change, nullptr);
+      else
+        submit(to_.actor(), with_->cluster, admit_change(change),
+               [](const model::outcome&) {});
+    }
+  }
+
+  static void log_revocation(const model::host_record& host) {
+    log::info("agent.server.rotation: revoking a host: node={} id={}",
+              host.node, host.id);
+  }
+
+  result<proposal> admit_change(const model::enrollment_change& change) const {
+    return admit(model::to_command(change), command_origin::server,
+                 with_->readers->source());
   }
 
   void update(const model::cluster_trust& trust,
@@ -105,8 +142,7 @@ private:
   // Starts over after a conflict, or if there is no response yet.
   void commit(const model::enrollment_change& change,
               const http::rendered_ptr& response) {
-    auto write = admit(model::to_command(change), command_origin::server,
-                       with_->readers->source());
+    auto write = admit_change(change);
     if (!write) {
       reject(write.failure());
       return;
@@ -137,6 +173,7 @@ private:
   http::cluster_action action_;
   std::string revoked_token_;
   int attempts_ = 0;
+  std::size_t absent_before_ = 0;
 };
 
 } // namespace

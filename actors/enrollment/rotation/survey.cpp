@@ -22,10 +22,18 @@ std::string host_id_of_server(const storage::state& state,
   return {};
 }
 
+// It is not in the catalog yet, but would be locked out if it were skipped.
+bool is_host_starting(const model::host_record& host) {
+  constexpr span startup_time = std::chrono::seconds(10);
+  auto age = span{wall_now() - host.enrolled_at};
+  return age > -startup_time && age < startup_time;
+}
+
 bool is_host_alive(const storage::state& state, const model::host_record& host,
                    const std::vector<model::surveyed_server>& servers) {
   auto check = state.catalog.check(host.node, storage::alive_check);
-  return (check && check->status == model::check_status::passing) ||
+  return (check ? check->status == model::check_status::passing
+                : is_host_starting(host)) ||
          std::ranges::any_of(servers, [&](const auto& server) {
            return server.is_healthy && server.host_id == host.id;
          });
@@ -64,9 +72,14 @@ model::rotation_survey survey_rotation(const storage::state& state,
         {server.id, host_id_of_server(state, server, survey.revoking),
          server.votes, server.healthy || server.leads, server.leads});
   state.enrollment->names.each("", [&](const auto&, const auto& host) {
-    if (host->revoked_at == 0)
-      survey.hosts.push_back({host->node, host->role, host->generation,
-                              is_host_alive(state, *host, survey.servers)});
+    if (host->revoked_at != 0)
+      return true;
+    const bool is_alive = is_host_alive(state, *host, survey.servers);
+    survey.hosts.push_back(
+        {host->node, host->role, host->generation, is_alive});
+    if (!is_alive && host->role == model::host_role::client &&
+        !state.catalog.node(host->node))
+      survey.absent.push_back(host->node);
     return true;
   });
   return survey;

@@ -182,28 +182,14 @@ void await_revoked_member(call& c, const client::client& api,
   }
 }
 
-int cluster_revoke(call& c) {
-  bool keep_token = false;
-  span timeout{};
-  declare_rotation_timeout(c, timeout);
-  c.flags.boolean(
-      "keep-join-token", keep_token,
-      "Do not revoke the join token that the host used. With it, the "
-      "host can join under another name.");
-  std::string name;
-  if (auto code = parse_around_argument(c, name))
-    return *code;
-  if (name.empty())
-    return c.misuse("Missing NODE argument");
-  const auto* api = c.connect();
-  if (api == nullptr)
-    return 1;
-  auto agent = fetch(*api, {.path = "/v1/agent/self"});
-  auto request = api->write("DELETE", "/v1/operator/cluster/host/");
+int revoke_named_host(call& c, const client::client& api,
+                      const std::string& name, bool keep_token, span timeout) {
+  auto agent = fetch(api, {.path = "/v1/agent/self"});
+  auto request = api.write("DELETE", "/v1/operator/cluster/host/");
   request.id = name;
   if (keep_token)
     request.body = R"({"KeepJoinToken":true})";
-  auto host = fetch_across_elections(c, *api, request, false);
+  auto host = fetch_across_elections(c, api, request, false);
   if (!host)
     return c.refuse("Error revoking the host", host);
   auto node = text_of(*host, "Node");
@@ -219,18 +205,70 @@ int cluster_revoke(call& c) {
         "This agent is about to lose its access. Repeat the command on "
         "another server to follow the progress.");
   }
-  auto progress = follow_rotation(c, *api, timeout);
+  auto progress = follow_rotation(c, api, timeout);
   if (progress && truth_of(*progress, "Done"))
-    await_revoked_member(c, *api, node);
+    await_revoked_member(c, api, node);
   else if (progress)
     show_rotation_line(c, "Revoked " + node + ", but it still has valid keys.");
-  return conclude_rotation(c, progress,
-                           "Revoked " + node + "." +
-                               (role == "server"
-                                    ? " Its data directory contains all ACL "
-                                      "tokens and stored secrets. "
-                                      "Replace them if it was compromised."
-                                    : ""));
+  return conclude_rotation(
+      c, progress,
+      "Revoked " + node + "." +
+          (role == "server"
+               ? " Erase its data directory, which has all ACL tokens. If it "
+                 "was compromised, see rotation.md in the manual."
+               : ""));
+}
+
+int list_absent_hosts(call& c, const client::client& api) {
+  auto progress = call_cluster(api, "GET", "/rotation");
+  if (!progress)
+    return c.refuse("Error listing the absent hosts", progress);
+  c.report(member_of(*progress, "Absent"));
+  auto names = strings_of(member_of(*progress, "Absent"));
+  for (const auto& name : names)
+    c.say(name);
+  return c.say(names.empty() ? "No host is absent."
+                             : "Nothing was revoked. If none of these hosts "
+                               "will return, add -yes.");
+}
+
+int revoke_absent_hosts(call& c, const client::client& api, span timeout) {
+  auto request = api.write("POST", rotation_path);
+  request.body = R"({"RevokeAbsent":true})";
+  if (auto accepted = fetch_across_elections(c, api, request, false); !accepted)
+    return c.refuse("Error revoking the absent hosts", accepted);
+  return conclude_rotation(c, follow_rotation(c, api, timeout),
+                           "Revoked the absent hosts.");
+}
+
+int cluster_revoke(call& c) {
+  bool keep_token = false;
+  span timeout{};
+  declare_rotation_timeout(c, timeout);
+  c.flags.boolean(
+      "keep-join-token", keep_token,
+      "Do not revoke the join token that the host used. With it, the "
+      "host can join under another name.");
+  bool absent = false;
+  bool yes = false;
+  c.flags.boolean("absent", absent,
+                  "Instead of NODE, list the client agents that have left the "
+                  "catalog, such as terminated instances.");
+  c.flags.boolean(
+      "yes", yes,
+      "With -absent, revoke those hosts. Their join tokens stay valid.");
+  std::string name;
+  if (auto code = parse_around_argument(c, name))
+    return *code;
+  if (name.empty() != absent)
+    return c.misuse("Specify either NODE or -absent");
+  const auto* api = c.connect();
+  if (api == nullptr)
+    return 1;
+  if (!absent)
+    return revoke_named_host(c, *api, name, keep_token, timeout);
+  return yes ? revoke_absent_hosts(c, *api, timeout)
+             : list_absent_hosts(c, *api);
 }
 
 constexpr auto rotation_table = std::to_array<command>({

@@ -51,11 +51,14 @@ result<rotation_options> decode_rotation_options(std::string_view body) {
   auto decoded =
       decode_rotation_flags(body, {{"CA", &options.keys.ca},
                                    {"GossipKey", &options.keys.gossip},
-                                   {"Force", &options.force}});
+                                   {"Force", &options.force},
+                                   {"RevokeAbsent", &options.revoke_absent}});
   if (!decoded)
     return decoded.failure();
-  if (!options.keys.any())
-    return bad_input("CA or GossipKey must be true");
+  if (options.revoke_absent && (options.keys.any() || options.force))
+    return bad_input("RevokeAbsent cannot be combined with other fields");
+  if (!options.keys.any() && !options.revoke_absent)
+    return bad_input("CA, GossipKey or RevokeAbsent must be true");
   return options;
 }
 
@@ -90,6 +93,7 @@ rendered_ptr render_rotation(const model::rotation_progress& progress,
                               unconfirmed.missing.size());
   write_host_names(json, "Waiting", unconfirmed.awaited);
   write_host_names(json, "Missing", unconfirmed.missing);
+  write_host_names(json, "Absent", survey.absent);
   json.end_object();
   return json_reply(std::move(body), pretty);
 }

@@ -10,6 +10,7 @@ namespace praetor::http {
 struct rotation_options {
   model::rotated_keys keys;
   bool force = false;
+  bool revoke_absent = false;
 };
 result<rotation_options> decode_rotation_options(std::string_view body);
 

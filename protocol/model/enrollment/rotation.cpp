@@ -256,6 +256,12 @@ result<cluster_trust> request_revocation(const cluster_trust& trust,
   return with_rotation(trust, progress);
 }
 
+cluster_trust rekey_after_revocations(const cluster_trust& trust) {
+  auto progress = rotation_of(trust);
+  progress.pending.gossip |= !trust.gossip_keys.empty();
+  return with_rotation(trust, progress);
+}
+
 std::string rotation_blocker(const rotation_progress& progress,
                              const rotation_survey& survey) {
   for (const auto& host : survey.revoking)

@@ -66,6 +66,7 @@ struct rotation_survey {
   std::vector<surveyed_host> hosts;     // without the revoked ones
   std::vector<surveyed_server> servers; // the Raft configuration
   std::vector<host_record> revoking;    // of `rotation_progress::revoking`
+  std::vector<std::string> absent;      // client agents without a catalog node
   /// Says which agents a rotation would lock out; empty if none.
   std::string obstacle;
   span waited{}; // since this leader first saw the current generation
@@ -90,6 +91,9 @@ result<cluster_trust> request_rotation(const cluster_trust& trust,
 result<cluster_trust> request_revocation(const cluster_trust& trust,
                                          const rotation_survey& survey,
                                          const host_record& host);
+
+/// For client agents that were revoked directly: schedules a new gossip key.
+cluster_trust rekey_after_revocations(const cluster_trust& trust);
 
 /// Why requested work cannot begin; empty if it can.
 std::string rotation_blocker(const rotation_progress& progress,
