@@ -6,6 +6,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import json
+import pathlib
 import signal
 import threading
 import time
@@ -58,6 +59,12 @@ class Host(NetworkNode):
     def voters(self):
         raft = self.get("/v1/operator/raft/configuration")
         return {server["Node"] for server in raft["Servers"] if server["Voter"]}
+
+    def connections(self):
+        """The local addresses of its open RPC connections."""
+        table = pathlib.Path(f"/proc/{self.process.pid}/net/tcp").read_text()
+        return {row[1] for row in map(str.split, table.splitlines())
+                if row[2].endswith(f":{8300:X}") and row[3] == "01"}
 
     def keys(self):
         ring = self.get("/v1/operator/keyring?local-only=true")[0]["Keys"]
@@ -130,6 +137,14 @@ def leader_first(servers):
     return sorted(servers, key=lambda server: server.address != address)
 
 
+def share_token(hosts):
+    """Creates the token for the test's own HTTP requests."""
+    created = hosts[0].admin("acl", "token", "create", "-format=json",
+                             "-policy-name=global-management").ok()
+    for host in hosts:
+        host.headers = {"X-Consul-Token": json.loads(created.out)["SecretID"]}
+
+
 def build_cluster(binary, home):
     first = Host(binary, home, "server1", "init",
                  f"-certificate-ttl={CERTIFICATE_SECONDS}s")
@@ -141,10 +156,7 @@ def build_cluster(binary, home):
                for name in ("web1", "web2")]
     first.admin("operator", "autopilot", "set-config",
                 "-server-stabilization-time=1s").ok()
-    token = json.loads(first.admin("acl", "token", "create", "-format=json",
-                                   "-policy-name=global-management").ok().out)
-    for host in servers + clients:
-        host.headers = {"X-Consul-Token": token["SecretID"]}
+    share_token(servers + clients)
     await_cluster(servers, clients)
     return servers, clients
 
@@ -238,8 +250,7 @@ def lifecycle(binary, home):
 def rejections(binary, home):
     server = Host(binary, home, "only", "init", "-certificate-ttl=1h")
     join_token(server, "client")
-    secret = (server.data_dir / "cluster/admin-token").read_text().strip()
-    server.headers = {"X-Consul-Token": secret}
+    share_token([server])
     before = server.get(CLUSTER)["Generation"]
     contains(server.admin("cluster", "revoke", "only").err, "no quorum")
     contains(server.admin("cluster", "revoke", "typo").err, "no enrolled host")
@@ -249,6 +260,24 @@ def rejections(binary, home):
     for body in ("", "[]", '{"CA": true, "Gossip": true}'):
         equal(server.http("POST", f"{CLUSTER}/rotation", body).status, 400)
     equal(server.get(CLUSTER)["Generation"], before)
+
+
+@test("a blocking query outlasts the connection that a CA rotation replaces")
+def blocking_query(binary, home):
+    server = Host(binary, home, "only", "init", "-certificate-ttl=1h")
+    client = Host(binary, home, "web", "join", join_token(server, "client"))
+    share_token([server, client])
+    await_cluster([server], [client])
+    index = client.http("GET", "/v1/kv/probe").index
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        query = pool.submit(client.http, "GET",
+                            f"/v1/kv/probe?raw&index={index}", seconds=PATIENCE)
+        before = client.connections()
+        server.admin("cluster", "rotate-ca").ok()
+        eventually("new connections", lambda: not before & client.connections())
+        concurrent.futures.wait([query], timeout=0.5)  # lets the retry arrive
+        server.put("/v1/kv/probe", "changed")
+        equal(query.result().ok().text, "changed")
 
 
 main()

@@ -280,6 +280,19 @@ void execute_here(rpc_server_ptr self, const open_request& to,
     execute(to, with, std::move(action), request.body);
 }
 
+void unwatch(rpc_server_ptr self, std::uint64_t ticket);
+
+// An agent repeats a blocking query after it has lost the connection, on which
+// the first one still waits.
+void cancel_repeated_query(rpc_server_ptr self, std::uint64_t ticket) {
+  auto found = self->state.numbers.find(ticket);
+  if (found == self->state.numbers.end())
+    return;
+  const auto& first = self->state.calls.at(found->second);
+  if (!first.is_write && (first.asked || first.is_remote))
+    unwatch(self, ticket);
+}
+
 reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto& state = self->state;
   auto promise = self->make_response_promise<remote_reply>();
@@ -288,6 +301,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     return promise;
   }
   auto request = request_of(asked);
+  cancel_repeated_query(self, asked.ticket);
   bool is_known = asked.ticket != 0 && state.numbers.contains(asked.ticket);
   if (!http::read_target(request) || is_known) {
     state.with->count_request("rpc.request_error");

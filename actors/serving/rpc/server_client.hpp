@@ -20,8 +20,8 @@ inline constexpr auto cluster_client_name = caf::atom("gateway");
 inline constexpr span rebalance_interval = std::chrono::minutes(2);
 
 /// A question whose server was lost while it had it, perhaps for as long as a
-/// blocking query waits, is asked anew so often.
-inline constexpr int lost_questions_max = 3;
+/// blocking query waits, is asked anew so often. Each CA rotation counts too.
+inline constexpr int lost_questions_max = 8;
 
 /// A server is probed when it has not responded to a request for this long.
 inline constexpr span probe_after = std::chrono::milliseconds(150);
