@@ -205,6 +205,10 @@ void channel::dial_soon() {
     flush();
   else if (now_ == phase::resting && core_->is_started())
     dial();
+  if (auto old = replaced_.lock();
+      old && old->is_up() && now_ == phase::dialling)
+    for (auto& frame : box_.take())
+      old->send(std::move(frame));
 }
 
 void channel::flush() {
@@ -396,6 +400,7 @@ void channel::connect(const sockaddr* where) {
 void channel::on_up() {
   PRAETOR_ASSERT(now_ == phase::dialling);
   now_ = phase::up;
+  replaced_.reset();
   back_off_ = {};
   core_->told.erase(address_);
   core_->failures.erase(address_);
@@ -414,6 +419,9 @@ void channel::on_up() {
 void channel::on_retired() {
   PRAETOR_ASSERT(now_ == phase::up);
   now_ = phase::resting;
+  // A pause for the handshake would look like an unresponsive server.
+  if (socket_->is_verified_server())
+    replaced_ = socket_;
   socket_ = nullptr;
   prefers_tls_ = true;
   dial();
@@ -437,6 +445,7 @@ void channel::on_lost(const std::string& why) {
   now_ = phase::resting;
   lookup_.cancel();
   socket_ = nullptr;
+  replaced_.reset();
   core_->failures.set(address_, why);
   fail_all(box_.shut(), why);
   tell_failure(was_up ? "connection lost" : "failed to connect", why);

@@ -69,6 +69,7 @@ private:
 
   phase now_ = phase::resting;
   std::shared_ptr<connection> socket_;
+  std::weak_ptr<connection> replaced_; // in use until its successor is up
   std::uint64_t attempts_ = 0;
   std::string gateway_;                   // of the latest attempt
   std::set<std::string> tried_gateways_;  // in this round of attempts

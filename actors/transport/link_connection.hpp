@@ -217,6 +217,9 @@ public:
   span round_trip() const;
   /// Whether the peer seems to be a server. This grants priority, not access.
   bool has_priority() const { return dialled_ || is_from_server_; }
+  bool is_verified_server() const {
+    return is_verified_ && kind_ == peer_kind::server;
+  }
   bool is_dialled() const { return dialled_; }
   bool is_stranger() const { return kind_ == peer_kind::stranger; }
   priority by() const { return by_; }

@@ -93,7 +93,9 @@ void connection::check_time(span now) {
     return reject(fail(errc::denied, "tls: the peer's certificate is revoked"));
   if (!retired_at_ && (needs_new_handshake() || has_outlived_ca(now)))
     retire(now);
-  if (retired_at_ && now - *retired_at_ > silence_max())
+  // A verified connection stays in use during its successor's handshake.
+  const bool overlaps = replace_at_ || (dialled_ && is_verified_server());
+  if (retired_at_ && now - *retired_at_ > (overlaps ? 2 : 1) * silence_max())
     close("the TLS settings changed after the connection was opened");
   else if (now - heard_ > silence_max() && !has_unread_input(descriptor()))
     close("no data received for " +
