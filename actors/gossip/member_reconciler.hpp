@@ -139,8 +139,7 @@ std::vector<storage::member_view> age_unlisted(member_reconciler_state& state);
 
 /// Whether the node's host is revoked, or is being revoked.
 bool is_barred_from_raft(const storage::state& state, const std::string& name);
-/// Returns whether the member is revoked. If it has failed too, marks it as
-/// left.
+/// Returns whether the member is revoked. Once it is down, prunes it.
 bool evict_if_revoked(member_reconciler_ptr self, const storage::state& state,
                       const gossip::member& member);
 /// After a change of the trust, adds the revoked members to `dirty`.

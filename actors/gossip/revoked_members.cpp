@@ -25,9 +25,9 @@ bool evict_if_revoked(member_reconciler_ptr self, const storage::state& state,
   if (!host || host->revoked_at == 0)
     return false;
   // A live member would refute this.
-  if (member.status == gossip::member_status::failed && self->state.prober)
+  if (!gossip::is_present(member) && self->state.prober)
     request(self, self->state.prober, at::remove::value,
-            gossip_force_leave{member.name})
+            gossip_force_leave{.name = member.name, .prune = true})
         .then([](const error&) {}, [](caf::error&) {});
   return true;
 }

@@ -197,6 +197,8 @@ def revoke(server, host):
     check(len(server.get("/v1/acl/tokens")) < tokens, "its tokens are deleted")
     check(host.name not in server.members() | server.voters(), "it has left")
     equal(server.get(f"/v1/catalog/node/{host.name}"), None, "its node")
+    until("doctor does not advise restarting it", lambda:
+          "Restart or replace" not in server.admin("doctor").out)
     check(not host.can_write(), "its connections are closed")
     host.kill()
     host.log_path.write_text("")
