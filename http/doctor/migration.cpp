@@ -70,6 +70,9 @@ const char* next_migration_step(const json::value& report) {
   if (!text_of(member_of(report, "FromConsul"), "Error").empty() ||
       !text_of(member_of(report, "Replica"), "Error").empty())
     return "correct the failure above";
+  for (const auto* copy : {"FromConsul", "Replica"})
+    if (!items_of(member_of(member_of(report, copy), "Skipped")).empty())
+      return "change or delete the records in Consul that are not copied";
   if (!items_of(member_of(report, "ConsulHosts")).empty())
     return "run 'praetor migrate host' on each host that is on Consul";
   return phase == "cut-over" ? "run 'praetor migrate finish'"

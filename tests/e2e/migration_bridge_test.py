@@ -137,6 +137,7 @@ def odd_records(binary, home):
     for node in ("db", "a//b"):
         write(consul, "/v1/catalog/deregister", {"Node": node})
     check_cutover_names(migration, "proxy-defaults/global")
+    contains(migration.migrate("status").out, "change or delete the records")
     for path in ("/v1/config/proxy-defaults/global", f"/v1/query/{query}"):
         consul.http("DELETE", path, headers=AS_ADMIN).ok()
     await_skipped(migration, "Replica")

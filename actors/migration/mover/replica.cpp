@@ -159,6 +159,9 @@ void consul_replica::assess_acls(const storage::acl_table& table,
                                  const storage::skipped_acls& skipped) {
   storage::state acls;
   acls.acl = table;
+  // The fence can exceed the size limit of rules, and is never copied.
+  if (auto fence = table.policy_named(model::consul_fence_name))
+    acls.acl.drop(*fence);
   auto findings = find_blockers(acls);
   findings.add(skipped.findings());
   unsupported_ = findings.lines();
