@@ -119,9 +119,10 @@ def odd_records(binary, home):
     register(consul, "a//b", "hidden")
     write(consul, "/v1/config",
           {"Kind": "proxy-defaults", "Name": "global", "Config": nested(300)})
-    query = write(consul, "/v1/query", {
+    query = consul.http("POST", "/v1/query", {
         "Name": "sum", "Template": {"Type": "name_prefix_match"},
-        "Service": {"Service": "${1 + 1}"}}).json()["ID"]
+        "Service": {"Service": "${" + "(" * 500 + "1" + ")" * 500 + "}"}},
+        AS_ADMIN).ok().json()["ID"]
     migration.start()
     register(praetor, "c//d", "ours")
     await_skipped(migration, "ToConsul", "c//d")

@@ -40,7 +40,8 @@ RECORDS = {
 def restore_findings(binary, home):
     archive = str(home / "later.snap")
     write_consul_archive(archive, [*RECORDS.values(), (17, {
-        "AccessorID": "a", "SecretID": "app", "Policies": [{"ID": "p"}]})])
+        "AccessorID": "a", "SecretID": "app", "ModifyIndex": 5,
+        "Policies": [{"ID": "p"}]})])
     cluster = Cluster(binary, home, 2, config={"acl": {
         "enabled": True, "tokens": {"initial_management": "root"}}})
     follower = cluster.others(cluster.leader())[0]
@@ -52,7 +53,8 @@ def restore_findings(binary, home):
             contains(output.err, name)
     for query, status in (("public?token=app", 404), ("secret?token=app", 403),
                           ("public?token=old", 403)):
-        equal(cluster.leader().http("GET", f"/v1/kv/{query}").status, status)
+        response = cluster.leader().http("GET", f"/v1/kv/{query}")
+        equal(response.status, status, response.text)
 
 
 if __name__ == "__main__":
