@@ -126,9 +126,13 @@ private:
     for (const auto& entry : mesh.entries())
       add_item("/v1/config/" + std::string(name_of(kind_of(*entry))),
                [=](json_writer& json) { write(json, *entry); });
+    // The API omits namespaces, so "*/*" would look like a second "default/*".
     std::map<std::string, model::intention_list> by_destination;
     for (const auto& intention : mesh.intentions())
-      by_destination[intention->destination.name].push_back(intention);
+      by_destination[intention->destination.name_space + '/' +
+                     intention->destination.name + '/' +
+                     intention->source.name_space]
+          .push_back(intention);
     for (const auto& destination : by_destination)
       add_item("/v1/config/" + std::string(http::intentions_kind),
                [sources = destination.second](json_writer& json) {

@@ -123,6 +123,10 @@ def odd_records(binary, home):
         "Name": "sum", "Template": {"Type": "name_prefix_match"},
         "Service": {"Service": "${" + "(" * 500 + "1" + ")" * 500 + "}"}},
         AS_ADMIN).ok().json()["ID"]
+    for space in ("default", "*"):  # not duplicates
+        consul.http("POST", "/v1/connect/intentions", {
+            "SourceNS": space, "SourceName": "*", "DestinationName": "db",
+            "Action": "deny"}, AS_ADMIN).ok()
     migration.start()
     register(praetor, "c//d", "ours")
     await_skipped(migration, "ToConsul", "c//d")
