@@ -233,10 +233,13 @@ void abandon_requests(consul_client_state& state, span grace) {
 
 void queue_probe(consul_client_state& state, model::consul_connection server,
                  const std::string& address) {
+  // Servers can disagree about the leader.
+  bool is_current = address == state.address_in(server);
   server.addresses = {address};
-  auto done = [&state, address](const consul_response& response) {
+  auto done = [&state, address, is_current](const consul_response& response) {
     state.monitor.end_probe(address, response.status != 0, state.loop->now());
-    if (!response.is_ok() || response.body->find(':') == std::string::npos)
+    if (!is_current || !response.is_ok() ||
+        response.body->find(':') == std::string::npos)
       return;
     // Requests that a follower has forwarded to a frozen leader hang too.
     auto former = std::exchange(state.consul_leader, *response.body);
@@ -365,9 +368,10 @@ bool consul_response::is_rejection() const {
   if (status < 300 || status > 500 || status == 403 || is_throttled())
     return false;
   constexpr std::array outages = {
-      "cluster leader", "leadership", "not the leader",
-      "getting client", "EOF",        "i/o ",
-      "timed out",      "shutdown",   "stream closed",
+      "cluster leader", "Raft leader", "leadership",    "not the leader",
+      "getting client", "EOF",         "i/o ",          "read tcp",
+      "write tcp",      "broken pipe", "connection re", "keepalive",
+      "write timeout",  "timed out",   "shutdown",      "stream closed",
       "Not ready",      "rate limit"};
   return std::ranges::none_of(outages, [&](const char* text) {
     return body->find(text) != std::string::npos;
