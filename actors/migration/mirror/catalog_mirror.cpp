@@ -74,7 +74,7 @@ void mark_stale_copies(mirror_ptr self) {
 void report_direction(const mirror_state& state, model::mirror_side target,
                       model::sync_progress& progress) {
   auto failure = connection_error(state);
-  auto current_at = state.contact_at;
+  auto current_at = std::min(state.contact_at, state.compared_at);
   for (const auto& [name, tracked] : state.nodes) {
     if (!tracked.error.empty() && tracked.error_target != target)
       continue;
@@ -196,7 +196,7 @@ on_status deliver_to(caf::typed_response_promise<error> promise) {
 
 mirror_actor::behavior_type catalog_mirror(mirror_ptr self) {
   auto& state = self->state;
-  state.contact_at = state.loop->now();
+  state.compared_at = state.contact_at = state.loop->now();
   // Our own copy goes first: it shows later that Consul still has its catalog.
   state.next_turn = model::fold(state.config->node_name);
   queue_local_changes(state);

@@ -214,21 +214,25 @@ void check_contact(mirror_ptr self) {
 // `done` also gets the pause that must precede the next comparison.
 void compare_instances(mirror_ptr self,
                        const std::function<void(const status&, span)>& done) {
-  auto index = self->state.services_index;
+  auto mark_compared = [self, index = self->state.services_index,
+                        now = self->state.loop->now()] {
+    self->state.compared_index = index;
+    self->state.compared_at = now;
+  };
   read_list(self, instance_list_path, [=](const consul_response& response) {
     auto& state = self->state;
     // The endpoint can be blocked, and one odd record can make it fail.
     if (response.status == 403 || response.is_rejection()) {
       for (const auto& [name, version] : state.node_list.versions)
         queue_node(state, name);
-      state.compared_index = index;
+      mark_compared();
       return done({}, full_scan_pause_per_node * std::ssize(state.nodes));
     }
     compare_with(self, instance_list_path, http::read_service_versions,
                  &tracked_node::services_version,
                  [=, pause = pause_after(response)](const status& ok) {
                    if (ok)
-                     self->state.compared_index = index;
+                     mark_compared();
                    done(ok, pause);
                  })(response);
   });
@@ -271,7 +275,9 @@ void watch_consul(mirror_ptr self) {
   watch_list(self, state.service_list, service_list_path, on_service_list);
   bool is_behind = state.compared_index != state.services_index ||
                    state.instance_list.watch.job().failures > 0;
-  if (is_behind && begin_read(self, state.instance_list))
+  if (!is_behind)
+    state.compared_at = state.loop->now();
+  else if (begin_read(self, state.instance_list))
     compare_instances(self, [=](const status& ok, span pause) {
       end_read(self, self->state.instance_list, 0, pause)(ok);
     });

@@ -80,6 +80,7 @@ struct mirror_state : bridge_context {
   repeated_read instance_list{*this, "migration-instances"};
   modify_index services_index = 0; // the newest known one of Consul's table
   modify_index compared_index = 0; // its value before the last `instance_list`
+  instant compared_at{}; // earlier changes of services are queued or synced
   blocking_worker list_parser;
   instant contact_at{};
   bool has_marked_stale = false;
