@@ -154,7 +154,9 @@ std::vector<health::finding> migration_findings(const json::value& report) {
         "Move them to praetor, or run: praetor migrate rollback");
   for (const auto& [member, label] : migration_copies) {
     const auto& copy = member_of(report, member);
-    if (!text_of(copy, "Error").empty() ||
+    // A skipped node is also the copy's error, but has a job of its own.
+    if ((!text_of(copy, "Error").empty() &&
+         items_of(member_of(copy, "Skipped")).empty()) ||
         duration_in(copy, "LagSeconds") > migration_lag_max)
       add(severity::error, label + (": " + describe_copy(copy)),
           "Check Consul's servers. To change their addresses or the token, "

@@ -136,8 +136,12 @@ def odd_records(binary, home):
     register(consul, "db", "sql", 2)
     await_port(praetor, "sql", 2)
     contains(migration.migrate("status").out, "deep70")
-    until("doctor reports the records", lambda: "migration-skipped-records"
-          in praetor.cli("doctor", f"-token={CONSUL_TOKEN}").out)
+
+    def doctor():
+        return praetor.cli("doctor", f"-token={CONSUL_TOKEN}").out
+
+    until("doctor names a record", lambda: "proxy-defaults/global" in doctor())
+    check("Check Consul's servers" not in doctor(), "doctor blames the servers")
     check_cutover_names(migration, "deep70")
     for node in ("db", "a//b"):
         write(consul, "/v1/catalog/deregister", {"Node": node})

@@ -134,6 +134,8 @@ void write_locally(mirror_ptr self, const model::command& change,
 
 // -- reports.cpp
 
+std::string node_error_prefix(const std::string& name);
+
 /// Updates the skipped records in `progress`, and reports all of the bridge's
 /// copies to the job board.
 void report_jobs(const mirror_state& state);

@@ -317,7 +317,7 @@ private:
   }
 
   void record_error(mirror_side target, const std::string& cause) {
-    error_ = "failed to mirror node \"" + name_ + "\": " + cause;
+    error_ = node_error_prefix(name_) + cause;
     tracked_.error_target = target;
     auto& progress = *state_.progress;
     ++(target == mirror_side::consul ? progress.to_consul

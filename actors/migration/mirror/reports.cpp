@@ -35,7 +35,8 @@ void list_skipped_records(const mirror_state& state, model::mirror_side target,
   storage::finding_list findings;
   for (const auto& [name, tracked] : state.nodes) {
     if (tracked.is_rejected && tracked.error_target == target)
-      findings.add("node " + name, tracked.error);
+      findings.add("node " + name,
+                   tracked.error.substr(node_error_prefix(name).size()));
     if (target == model::mirror_side::praetor)
       for (const auto& record : tracked.skipped)
         findings.add("node " + name, record);
@@ -47,6 +48,10 @@ void list_skipped_records(const mirror_state& state, model::mirror_side target,
 }
 
 } // namespace
+
+std::string node_error_prefix(const std::string& name) {
+  return "failed to mirror node \"" + name + "\": ";
+}
 
 mirror_state::~mirror_state() {
   if (shared)
