@@ -32,6 +32,7 @@ struct consul_job {
   std::size_t attempts = 0;
   quota_lease lease;
   bool was_throttled = false;
+  bool uses_record = false; // for its connection
 };
 
 struct pooled_socket {
@@ -116,6 +117,10 @@ pooled_socket* acquire_socket(consul_client_self self, socket_pool& pool,
 void start_queued_jobs(consul_client_self self, socket_pool& pool) {
   auto now = self->state.loop->now();
   while (!pool.queue.empty() && pool.pacer.may_send(now)) {
+    // `migrate start` may have changed the addresses since the last attempt.
+    if (auto record = self->state.published->newest().shared()->migration;
+        record && pool.queue.front().uses_record)
+      pool.queue.front().request.connection = {record, &record->consul};
     auto* pooled = acquire_socket(self, pool, pool.queue.front().request);
     if (!pooled)
       break;
@@ -307,7 +312,8 @@ void enqueue_consul_job(consul_client_self self, consul_job job) {
   auto record = self->state.published->newest().shared()->migration;
   if (!job.request.connection && !record)
     return fail_consul_job(job, false, "no migration is in progress");
-  if (!job.request.connection)
+  job.uses_record = !job.request.connection;
+  if (job.uses_record)
     job.request.connection = {record, &record->consul};
   auto client = job.request.client;
   job.lease = pool.quota.acquire(client);
