@@ -5,14 +5,13 @@
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace praetor::http::cli {
+namespace {
 
-int migrate_host(call& command) {
-  const std::vector<std::string> optional_checks{
-      "bridge", "envoy", "files", "health", "migration", "servers"};
-  host_move_options options;
-  auto& flags = command.flags;
+void declare_move_flags(flag_set& flags, host_move_options& options,
+                        const std::vector<std::string>& optional_checks) {
   flags.boolean("back", options.back, "Move the host from praetor to Consul.");
   flags.boolean("dry-run", options.dry_run,
                 "Run the checks, and change nothing.");
@@ -31,6 +30,15 @@ int migrate_host(call& command) {
   flags.texts("skip-check", options.skipped_checks,
               "Continue even if this check fails: " +
                   join_with(optional_checks, ", ") + ". Can be repeated.");
+}
+
+} // namespace
+
+int migrate_host(call& command) {
+  const std::vector<std::string> optional_checks{
+      "bridge", "envoy", "files", "health", "migration", "servers"};
+  host_move_options options;
+  declare_move_flags(command.flags, options, optional_checks);
   if (auto code = command.parse())
     return *code;
   options.agent_flags = command.arguments();
@@ -44,6 +52,14 @@ int migrate_host(call& command) {
                             join_with(optional_checks, ", "));
   if (options.timeout <= span{})
     return command.refuse("-timeout must be positive");
+  // The command changes to the agent's working directory.
+  std::error_code ignored;
+  auto anchor = [&](std::string& path) {
+    if (!path.empty())
+      path = std::filesystem::absolute(path, ignored);
+  };
+  if (options.envoy_binary.find('/') != std::string::npos)
+    anchor(options.envoy_binary);
   auto& unit = options.consul_unit;
   if (!unit.empty() && !unit.ends_with(".service"))
     unit += ".service";
@@ -54,6 +70,9 @@ int migrate_host(call& command) {
   if (api == nullptr)
     return 1;
   options.api = api->how();
+  anchor(options.api.client_cert);
+  anchor(options.api.client_key);
+  anchor(options.api.ca_path);
   options.has_address = command.how.address.has_value();
   if (!command.node.move_host)
     return command.refuse("This build cannot move hosts");
