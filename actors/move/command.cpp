@@ -1,7 +1,6 @@
 #include "actors/move/command.hpp"
 
 #include "actors/move/preflight.hpp"
-#include "http/json/members.hpp"
 #include "protocol/base/duration.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -120,8 +119,6 @@ public:
 private:
   // The next instance must not move before the other side sees this one again.
   status await_mirror(host_agent agent, move_clock::time_point healthy_since) {
-    const auto* direction =
-        agent == host_agent::praetor ? "ToConsul" : "FromConsul";
     if (host_.report.skips("migration"))
       return {};
     for (; move_clock::now() - healthy_since < mirror_wait_max;
@@ -131,14 +128,13 @@ private:
       auto migration = read_migration(host_);
       if (!migration)
         continue;
-      if (host_.phase == "cut-over")
+      if (host_.phase == "cut-over" || host_.phase == "none")
         return check_phase(host_.phase, agent);
-      const auto& lag =
-          http::member_of(http::member_of(*migration, direction), "LagSeconds");
-      boost::json::error_code ignored;
-      if (lag.to_number<double>(ignored) <= age.count())
+      if (host_.phase == "coexisting" && mirror_lag(*migration, agent) <= age)
         return {};
     }
+    if (agent == host_agent::consul && host_.phase != "coexisting")
+      return check_phase(host_.phase, agent);
     host_.report.warn("bridge", "the other side may not see this host yet; see "
                                 "`praetor migrate status`");
     return {};
@@ -148,13 +144,30 @@ private:
   host_units& units_;
 };
 
+// Success must not hide a host that runs Consul after the cut-over.
+model::move_outcome confirm_consul(const http::cli::host_move_options& options,
+                                   move_report& report, host_units units) {
+  auto files =
+      read_agent_files(units.properties(host_agent::consul), units.record);
+  if (!files)
+    return {move_result::unchanged};
+  move_context host{options, report, std::move(units), *std::move(files)};
+  if (read_migration(host) && host.phase == "cut-over")
+    return {move_result::refused,
+            check_phase(host.phase, host.target).failure().text};
+  return {move_result::unchanged};
+}
+
 model::move_outcome check_and_move(const http::cli::host_move_options& options,
                                    move_report& report, host_units units) {
   auto target = options.back ? host_agent::consul : host_agent::praetor;
   const model::host_position from{host_units::selected(),
                                   units.record.is_pending};
-  if (from.selected == target && !from.is_pending &&
-      units.properties(target).has_process())
+  bool is_settled = from.selected == target && !from.is_pending &&
+                    units.properties(target).has_process();
+  if (is_settled && options.back)
+    return confirm_consul(options, report, std::move(units));
+  if (is_settled && !units.properties(host_agent::consul).has_process())
     return {move_result::unchanged};
   auto refuse = [&](const char* check, const error& cause) {
     report.reject(check, cause.text);

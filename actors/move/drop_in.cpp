@@ -122,6 +122,7 @@ std::string praetor_drop_in(const unit_properties& consul,
     if (!file.empty())
       text +=
           unit_line("EnvironmentFile", "-" + file.substr(0, file.rfind(" (")));
+  text += unit_line("LimitNOFILE", consul["LimitNOFILE"]); // the hard limit
   for (const auto& name : split_on(inherited_values, ' '))
     text += unit_line(name, consul[name]);
   for (const auto& name : split_on(inherited_lists, ' ')) {

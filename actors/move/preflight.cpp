@@ -103,12 +103,13 @@ void check_migration(move_context& host) {
   // A broken bridge must not keep a host from the side that has the state.
   if (host.options.back || host.phase != "coexisting")
     return;
-  for (const auto* direction : {"ToConsul", "FromConsul", "Replica"})
-    if (auto text =
-            http::text_of(http::member_of(*migration, direction), "Error");
-        !text.empty())
-      return host.report.reject("bridge",
-                                text + "; see `praetor migrate status`");
+  // An error alone may concern a single record of another host.
+  constexpr std::chrono::seconds lag_max{10};
+  for (auto origin : {host_agent::consul, host_agent::praetor})
+    if (mirror_lag(*migration, origin) > lag_max)
+      return host.report.reject(
+          "bridge",
+          "the catalog is not being mirrored; see `praetor migrate status`");
 }
 
 bool runs_replaced_envoy() {
@@ -221,6 +222,15 @@ result<boost::json::value> read_migration(move_context& host) {
   return migration;
 }
 
+std::chrono::duration<double> mirror_lag(const boost::json::value& migration,
+                                         host_agent origin) {
+  const auto& copy = http::member_of(
+      migration, origin == host_agent::praetor ? "ToConsul" : "FromConsul");
+  boost::json::error_code ignored;
+  return std::chrono::duration<double>(
+      http::member_of(copy, "LagSeconds").to_number<double>(ignored));
+}
+
 status check_phase(const std::string& phase, host_agent agent) {
   if (phase == "coexisting" ||
       (phase == "cut-over" && agent == host_agent::praetor))
@@ -250,6 +260,8 @@ void run_preflight(move_context& host) {
   if (host.options.back || check_servers(host))
     check_migration(host);
   check_health(host);
+  if (host.phase == "cut-over") // Consul's locks no longer count
+    return;
   warn_of_impact(host.report, "locks", host.agent.sessions(),
                  "these sessions will end and release their locks: ",
                  "this host has no sessions");

@@ -22,6 +22,10 @@ struct move_context {
 /// Reads the migration's status, even without an agent, and updates `phase`.
 result<boost::json::value> read_migration(move_context& host);
 
+/// How far the other side's catalog is behind that of `origin`.
+std::chrono::duration<double> mirror_lag(const boost::json::value& migration,
+                                         host_agent origin);
+
 /// Whether `agent` would give this host the cluster's keys and locks.
 status check_phase(const std::string& phase, host_agent agent);
 
