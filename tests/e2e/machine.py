@@ -58,12 +58,14 @@ class System:
 class Machine:
     """A running machine. What it writes is gone when it stops."""
 
+    isolation = ("--private-network", "--volatile=overlay")
+
     def __init__(self, system):
         self.log_path = pathlib.Path(tempfile.mkstemp(prefix="praetor-log-")[1])
         with open(self.log_path, "wb") as log:
             self.process = subprocess.Popen(
-                ["systemd-nspawn", "--quiet", "--boot", "--private-network",
-                 "--register=no", "--keep-unit", "--volatile=overlay",
+                ["systemd-nspawn", "--quiet", "--boot", *self.isolation,
+                 "--register=no", "--keep-unit",
                  f"--directory={system.root}"],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 start_new_session=True)
@@ -72,6 +74,9 @@ class Machine:
             until("a booted system", self.has_booted, BOOT_SECONDS)
         except AssertionError as late:
             raise Skipped(f"no machine boots here: {late}") from late
+        self.add_link()
+
+    def add_link(self):
         # systemd-resolved asks nobody while there is no link but loopback.
         for command in ("link add wire type veth peer name wall",
                         "address add 10.9.9.2/24 dev wire",

@@ -7,6 +7,7 @@ import shutil
 
 from machine import Machine, System
 from markdown_page import Page
+from moving_host import ConsulHost, check_whole_move
 from node import check, contains, equal, main, run, test, until
 from packages import (check_manual, keep_until_exit, need, pack, PACK_SECONDS,
                       SOURCES)
@@ -180,6 +181,13 @@ def clone(binary, home):
           "what the package alone has")
     equal(names(home / "tree") - names(home / "package"), set(),
           "what the tree alone has")
+
+
+# The last test, because it changes the system and isolates the network.
+@test("a Consul host moves and returns, through mistakes and power failures")
+def consul_host(binary, home):
+    with ConsulHost(system(binary), binary, home) as host:
+        check_whole_move(host)
 
 
 if __name__ == "__main__":
