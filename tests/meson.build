@@ -216,7 +216,7 @@ e2e_extended = e2e_sanitized + [
   # Third-party programs, or an earlier release.
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
   'gateways_test', 'model_test', 'monitoring_test', 'nomad_test',
-  'terraform_test', 'upgrade_test', 'vault_test',
+  'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'large_commands_test',
   'scale_test',
