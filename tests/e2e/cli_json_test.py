@@ -95,7 +95,8 @@ CASES = [
 ]
 # The migration tests run these against Consul.
 NEED_CONSUL = {("migrate", step)
-               for step in ("check", "start", "cutover", "rollback", "finish")}
+               for step in ("check", "start", "host", "cutover", "rollback",
+                            "finish")}
 EXIT_CODES = {"connect explain web db": 1, "intention check web db": 1,
               "doctor": 1, "kv diff key/a key/b": 1,
               "members -status=failed": 2}
