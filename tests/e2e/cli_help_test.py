@@ -124,6 +124,8 @@ def errors_keep_their_reason(binary, home):
         (home / name).write_text(text)
     with failing_agent() as address:
         for path, words, text in leaf_examples(binary):
+            if path == ("migrate", "host"):  # it acts on this machine's units
+                continue
             if "-http-addr" in text and path != ("acl", "translate-rules"):
                 if path == ("connect", "envoy"):  # do not start an Envoy
                     words.append("-bootstrap")
