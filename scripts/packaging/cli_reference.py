@@ -98,6 +98,21 @@ def api_note(own: Options, common: Options) -> str:
                  f"{exceptions}.")
 
 
+def own_options(program: str, path: tuple[str, ...],
+                options: Options) -> Iterator[str]:
+    """A command that runs an agent does not repeat the agent's flags."""
+    if "-foreground" in options:
+        agent = options_of(
+            sections(ask(program, "agent", "-h"))["Command Options"])
+        missing = [flag.partition("=")[0] for flag in agent
+                   if flag not in options]
+        yield prose("Accepts the [agent's flags](#agent) except "
+                    f"{markdown(', '.join(missing))}.")
+        options = {flag: text for flag, text in options.items()
+                   if flag not in agent}
+    yield option_table(options)
+
+
 def describe(program: str, path: tuple[str, ...],
              common: Options) -> Iterator[str]:
     """The Markdown blocks of a command and its subcommands."""
@@ -111,7 +126,7 @@ def describe(program: str, path: tuple[str, ...],
         elif heading == "Subcommands:":
             yield command_table(path, text)
         elif FLAG.match(section[0][0]) and not is_preformatted(section[0]):
-            yield option_table(options_of(section))
+            yield from own_options(program, path, options_of(section))
         else:
             yield from [heading] if heading else []
             for lines in section:
