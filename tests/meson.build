@@ -211,6 +211,7 @@ e2e_extended = e2e_sanitized + [
   # Packages, containers, namespaces or root.
   'secure_cluster_test',
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
+  'host_setup_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   'nat_test',
   # Third-party programs, or an earlier release.

@@ -131,7 +131,8 @@ def every_command(binary, home):
     populate(node, home)
     values = {"home": home, "index": node.http("GET", "/v1/kv/key/a").index}
     environment = {"CONSUL_HTTP_ADDR": f"{node.address}:8500"}
-    untested = commands - NEED_CONSUL
+    # host_setup_test.py has the cluster that the `cluster` commands need.
+    untested = {path for path in commands - NEED_CONSUL if path[0] != "cluster"}
     with json_server(node.address, {}) as port:
         values["envoy"] = f"-envoy-admin-endpoint={node.address}:{port}"
         for line, expected in CASES:

@@ -3,6 +3,7 @@
 it and removes it. Meson installs the same tree."""
 
 import functools
+import re
 import shutil
 
 from machine import Machine, System
@@ -111,6 +112,75 @@ def first_start(binary):
         machine.run("ls /var/backups/praetor/*.snap "
                     "/var/lib/praetor/backups/*.snap").ok()
         equal(machine.run("ls -A /var/lib/praetor").out, "backups\n")
+
+
+def main_pid(machine):
+    return machine.run("systemctl show -P MainPID praetor").out
+
+
+def init_under_systemd(machine):
+    machine.run("praetor kv put color blue").ok()
+    pid = main_pid(machine)
+    contains(machine.run("praetor cluster init").err, "1 key")
+    equal(main_pid(machine), pid, "the agent after a refusal")
+    machine.run("praetor kv delete color").ok()
+    screen = machine.run("umask 0; script -qec 'praetor cluster init -node=s1' "
+                         "/dev/null").ok().out
+    contains(screen, "s1 is now a server of datacenter dc1, at 10.9.9.2.")
+    equal(len(re.findall("cluster join praetor1_", screen)), 2, screen)
+    pid = main_pid(machine)
+    logged = machine.run("praetor cluster init && journalctl").ok().out
+    check("praetor1_" not in logged, logged)
+    equal(main_pid(machine), pid, "the agent after a repetition")
+    machine.run("praetor kv put color red").ok()
+    machine.run("runuser -u praetor -- praetor kv get color").ok()
+    contains(machine.run("runuser -u nobody -- praetor kv put color x").err,
+             "Permission denied")
+    until("a backup", lambda: machine.run(
+        "ls /var/backups/praetor/*.snap").code == 0)
+    equal(machine.run("find /var/lib/praetor/* /var/backups/praetor/* "
+                      "-perm /077 -o ! -user praetor").out, "")
+
+
+def join_under_systemd(machine, role):
+    token = "praetor cluster token {} -data-dir=/root/peer".format
+    machine.run(f"{token('create')} -role={role} >good && "
+                f"{token('create')} -role={role} >bad && "
+                f"{token('revoke')} @bad").ok()
+    contains(machine.run("praetor cluster join @bad").err, "revoked")
+    until("the previous agent", lambda: "127.0.0.1:8301" in machine.run(
+        "praetor members").out)
+    join = f"praetor cluster join $(cat good) -node={role} -bind=127.0.0.1"
+    machine.run("systemctl kill -s STOP peer").ok()
+    machine.run(f"systemd-run -u join-{role} {join}").ok()
+    until("the command waits for the server", lambda: machine.run(
+        "test -d /var/lib/praetor/unused-cluster/raft").code == 0)
+    machine.run(f"systemctl kill -s KILL join-{role}; "
+                "systemctl kill -s CONT peer")
+    check(machine.run("systemctl start praetor").code != 0,
+          "the unit started without an identity")
+    contains(machine.run(join).ok().out, f"is now a {role}")
+    machine.run(f"{token('revoke')} @good && systemctl stop praetor").ok()
+    contains(machine.run(join).ok().out, f"is already a {role}")
+    machine.run("systemctl is-enabled praetor").ok()
+
+
+@test("cluster init and cluster join configure and start the unit")
+def secure_cluster(binary):
+    with Machine(system(binary)) as machine:
+        install(machine)
+        init_under_systemd(machine)
+        machine.run("systemd-run -u peer praetor cluster init -foreground "
+                    "-node=peer -bind=127.0.0.2 -client=127.0.0.2 "
+                    "-data-dir=/root/peer").ok()
+        for role in ("client", "server"):
+            machine.run("systemctl stop praetor && rm -r /var/lib/praetor/* "
+                        "/etc/praetor.d/zz-cluster.json && "
+                        "systemctl start praetor").ok()
+            join_under_systemd(machine, role)
+        machine.run("apt install ./build/newer.deb").ok()
+        until("a write after an upgrade", lambda: machine.run(
+            "praetor kv put color green").code == 0)
 
 
 @test("a machine with global DNS servers keeps them, and is told")
