@@ -100,8 +100,8 @@ status check_setup_config(const http::cli::host_setup& setup,
       (config.bootstrap_expect > 1 || config.non_voting_server))
     return bad_input("the first server starts alone and votes; remove "
                      "bootstrap_expect (-bootstrap-expect) and read_replica");
-  if (!setup.is_init && config.bootstrap)
-    return bad_input("this server would start a cluster of its own; remove "
+  if (!setup.is_init && (config.bootstrap || config.bootstrap_expect > 0))
+    return bad_input("this server could start a cluster of its own; remove "
                      "bootstrap and bootstrap_expect (-bootstrap-expect)");
   return check_runnable(config);
 }

@@ -130,7 +130,8 @@ def existing_data(binary, home):
     unused.refuses("revoked", "join", revoked)
     unused.refuses("truncated", "join", token[:-5])
     unused.refuses("for a client", "join", "-server", token)
-    unused.refuses("bootstrap", "join", "-bootstrap", server.token("server"))
+    for flag in ("-bootstrap", "-bootstrap-expect=3"):
+        unused.refuses("bootstrap", "join", flag, server.token("server"))
     check(used.files() == before[0], "the used cluster changed")
     check(unused.files().items() >= before[1].items(), "files are missing")
     unused.words = ("init",)
