@@ -94,7 +94,8 @@ int set_up_host(const http::cli::host_setup& setup,
   if (!setup.token && setup.token.failure().code != errc::not_found)
     return report_setup(setup, setup.token.failure());
   own_spare_blocks.end_keeping();
-  ::umask(S_IRWXG | S_IRWXO);
+  // Secret files have private modes, but their owner must keep its access.
+  ::umask(::umask(0) & (S_IRWXG | S_IRWXO));
   ::unsetenv("PRAETOR_JOIN_TOKEN"); // script checks would inherit it
   if (!setup.is_foreground)
     return set_up_unit(setup);
