@@ -237,7 +237,9 @@ int set_up_unit(const http::cli::host_setup& setup) {
     return 0;
   report_setup(setup, started);
   std::cerr << "The host is enrolled. See 'journalctl -u praetor' for the "
-               "cause, and then repeat this command.\n";
+               "cause, and then repeat this command.\nIf the host was revoked, "
+               "stop the agent and move "
+            << plan->config.data_dir << " away first.\n";
   return 1;
 }
 
