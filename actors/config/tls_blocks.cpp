@@ -151,7 +151,8 @@ status check_tls(const agent_config& config) {
   if (auto files = read_rpc_tls_files(tls); !files)
     return files.failure();
   for (const auto& [block, protocol, is_used] :
-       {std::tuple("tls.https", &tls.https, true),
+       {std::tuple("tls.https", &tls.https,
+                   config.ports.https > 0 || !tls.enrollment.enabled),
         std::tuple("tls.grpc", &tls.grpc, config.ports.grpc_tls > 0)}) {
     if (!is_used)
       continue;
