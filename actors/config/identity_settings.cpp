@@ -58,8 +58,11 @@ status finish_enrolled_config(agent_config& config,
   auto& tls = config.tls;
   if (!tls.rpc.verify_incoming || !tls.verify_server_hostname ||
       !config.acl.enabled)
-    return bad_input("an enrolled host cannot disable acl.enabled, or "
-                     "verify_incoming or verify_server_hostname for RPC");
+    config.warnings.emplace_back(
+        "an enrolled host cannot disable acl.enabled, or "
+        "verify_incoming or verify_server_hostname for RPC; they stay enabled");
+  tls.rpc.verify_incoming = tls.verify_server_hostname = true;
+  tls.verify_outgoing = config.acl.enabled = true;
   if (tls.requests_certificate())
     config.warnings.emplace_back("auto_encrypt.tls and auto_config.enabled "
                                  "have no effect on an enrolled host");

@@ -166,8 +166,8 @@ void warn_of_weak_settings(const agent_config& config) {
       std::cerr << "Warning: the configuration turns off " << protection
                 << ".\n";
   };
-  expect(config.acl.enabled && config.acl.default_policy == "deny",
-         "default-deny ACLs (acl.enabled, acl.default_policy)");
+  expect(config.acl.default_policy == "deny",
+         "default-deny ACLs (acl.default_policy)");
   expect(config.encryption.verify_incoming && config.encryption.verify_outgoing,
          "encrypt_verify_incoming or encrypt_verify_outgoing");
 }

@@ -194,6 +194,7 @@ def start_by_hand(binary, home):
             "retry_join": [one.address for one in hosts[:3]],
             "retry_interval": "200ms", "verify_incoming": True,
             "verify_outgoing": True, "verify_server_hostname": True,
+            "tls": {"internal_rpc": {"verify_incoming": is_server}},
             "acl": {"enabled": True, "default_policy": "deny", "tokens": {
                 "initial_management": "root", "agent": "root"}}})
         host.launch()
