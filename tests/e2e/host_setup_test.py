@@ -33,7 +33,7 @@ class Host(Node):
                    *arguments, **environment)
 
     def token(self, role):
-        token, = self.admin("cluster token create",
+        token, = self.admin("cluster token create -ttl=1d",
                             f"-role={role}").ok().out.splitlines()
         return token
 

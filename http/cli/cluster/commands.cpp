@@ -6,6 +6,8 @@
 #include "http/cli/cluster/setup.hpp"
 #include "http/cli/text.hpp"
 #include "http/pki/host_certificates.hpp"
+#include "protocol/base/day_duration.hpp"
+#include "protocol/base/duration.hpp"
 
 #include <boost/json/value_from.hpp>
 
@@ -25,7 +27,9 @@ int join_token_create(call& c) {
   std::vector<std::string> addresses;
   c.flags.text("role", role,
                "Role of the hosts that join: server or client. Required.");
-  c.flags.text("ttl", ttl, "Time until the token expires. Defaults to 24h.");
+  c.flags.text(
+      "ttl", ttl,
+      "Time until the token expires, such as 1h or 30d. Defaults to 24h.");
   c.flags.number("uses", uses,
                  "Number of hosts that can join. Defaults to 0, for no limit.");
   c.flags.text("description", description, "Description of the token.");
@@ -38,6 +42,8 @@ int join_token_create(call& c) {
     return c.misuse(excess);
   if (role != "server" && role != "client")
     return c.misuse("Specify -role=server or -role=client");
+  if (auto duration = parse_duration_with_days(ttl))
+    ttl = format_duration(*duration);
   // Scripts run this right after they start `cluster init -foreground`. The
   // request below reports any failure.
   if (c.how.data_dir)
