@@ -35,6 +35,7 @@ FILES = {"web-policy.hcl": 'service "web" { policy = "write" }',
          "web.hcl": 'service { name = "web" }',
          "legacy-rules.hcl": 'key "" { policy = "read" }',
          "app.json": '[{"key": "app/limit", "value": "MjU="}]',
+         "ca.pem": "ca", "ca-key.pem": "key", "join.token": "id",
          "jwt.json": "{}", "ca.json": "{}", "config.json": "{}",
          "agent-token.txt": "secret", "token.txt": "secret", "jwt.txt": "jwt",
          "consul.token": "secret", "backup.snap": "snapshot"}
