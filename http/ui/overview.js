@@ -59,10 +59,10 @@ const lost_quorum = view => ({ level: 'critical', topic: 'quorum',
 
 const from_group = group => ({
   level: level_of(group.Level), topic: group.Topic, what: shown(group.Summary),
-  advice: shown(group.Cause),
   details: [
-    group.Since && quiet(`Failing since ${moment(group.Since)}. `, shown(group.Change)),
-    !group.Cause.includes(group.Output.trim()) && h('details', null,
+    group.Since && h('p', null, `Failing since ${moment(group.Since)}. `, shown(group.Change)),
+    quiet(shown(group.Cause)),
+    !group.Cause.includes(group.Output.trim()) && h('details', { 'aria-label': 'Full output' },
       h('summary', null, 'Full output'), check_output(group.Output)),
     h('p', { class: 'line quiet' }, group.Services.map(name => link_to('services', name)),
       group.Nodes.map(name => link_to('nodes', name)))] });

@@ -54,8 +54,8 @@ export const states_of = row => [!row.healthy && 'down', row.Passing === row.tot
   ['failed', 'drained', 'degraded'][health_rank(row)],
   ...['critical', 'warning', 'maintenance'].filter(state => counts(row)[state])].filter(Boolean);
 
-export const healthy_share = row => status(
-  ['critical', 'maintenance', 'warning', 'warning', 'passing', 'passing'][health_rank(row)],
+export const healthy_share = row => status(row.Critical > row.healthy ? 'critical'
+  : ['critical', 'maintenance', 'warning', 'warning', 'passing', 'passing'][health_rank(row)],
   `${row.healthy} of ${row.total} healthy`);
 
 export function health_bar(row) {

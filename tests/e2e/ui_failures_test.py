@@ -50,7 +50,7 @@ def lost_zone(binary):
     contains(finding["What"], "4 of 4 nodes with zone=eu-b are failing")
     tab = see_with("root", node, "", finding["What"])
     tab.until_text("doctor ran at")
-    equal(tab.count(".problem.warning"), 1)
+    equal(tab.text(".problems").count("failing"), 1)
     look_at(tab, "lost-zone")
 
 
@@ -75,7 +75,8 @@ def bad_deploy(binary):
 
     equal(node.get("/v1/internal/ui/failures")["Groups"], [])
     token = node.put("/v1/acl/token", {
-        "ServiceIdentities": [{"ServiceName": "cart"}]}, **ROOT)["SecretID"]
+        "ServiceIdentities": [{"ServiceName": "cart"}]},
+        **ROOT).json()["SecretID"]
     report = str(node.get(f"/v1/internal/ui/failures?token={token}"))
     check("timeout" in report and "config/cart" not in report, report)
 
@@ -95,7 +96,9 @@ def private_keys(binary):
         check("MHcCAQ" not in tab.text("main"), f"{page} shows the key")
     tab.click_text("Show private keys")
     tab.until_text("MHcCAQnew")
-    see(node, "dc1/config/proxy-defaults/global", "As JSON")
+    see(node, "dc1/config/proxy-defaults/global", "Edit as text")
+    tab.click_text("Edit as text")
+    tab.until_has("textarea")
     text = tab.js("return document.querySelector('textarea').value")
     check("[hidden " in text and "MHcCAQ" not in text, text)
     tab.click_text("Save")

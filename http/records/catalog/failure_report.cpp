@@ -78,9 +78,13 @@ std::vector<std::string> nodes_of(const failure_group& group) {
 }
 
 std::string summary_of(const failure_group& group) {
+  const auto count = to_string(group.members.size());
+  const auto share =
+      group.members.size() == group.holders && !group.is_of_nodes()
+          ? count
+          : count + " of " + to_string(group.holders);
   const auto failing =
-      to_string(group.members.size()) + " of " + to_string(group.holders) +
-      (group.is_of_nodes() ? " node" : " instance") +
+      share + (group.is_of_nodes() ? " node" : " instance") +
       (group.holders == 1 ? "" : "s") + selector_of(group) +
       (group.members.size() == 1 ? " is failing" : " are failing");
   const auto hosts = listed(nodes_of(group));
