@@ -10,9 +10,11 @@ import pathlib
 import signal
 import threading
 import time
+import uuid
 
+from builds import need
 from networks import NetworkNode
-from node import DEADLINE, check, contains, equal, main, run, test, until
+from node import DEADLINE, Node, check, contains, equal, main, run, test, until
 from pods import Pod
 
 CERTIFICATE_SECONDS = 5
@@ -280,6 +282,59 @@ def blocking_query(binary, home):
         concurrent.futures.wait([query], timeout=0.5)  # lets the retry arrive
         server.put("/v1/kv/probe", "changed")
         equal(query.result().ok().text, "changed")
+
+
+def create_aged_ca(home):
+    """Writes ca.pem and ca.key for a CA with one day left of many years."""
+    (home / "index").touch()
+    (home / "ca.cnf").write_text(
+        f"[aged]\ndatabase={home}/index\nserial={home}/serial\n"
+        "policy=names\nx509_extensions=usage\n"
+        "[names]\ncommonName=supplied\n"
+        "[usage]\nbasicConstraints=critical,CA:TRUE\n")
+    request = run("openssl", "req", "-new", "-nodes", "-subj", "/CN=aged",
+                  "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                  "-keyout", home / "ca.key").ok().out
+    run("openssl", "ca", "-batch", "-selfsign", "-notext", "-rand_serial",
+        "-config", home / "ca.cnf", "-name", "aged", "-md", "sha256",
+        "-startdate", "200101000000Z", "-days", "1", "-outdir", home,
+        "-keyfile", home / "ca.key", "-in", "-", "-out", home / "ca.pem",
+        stdin=request).ok()
+
+
+@test("an adopted CA that is about to expire is replaced once all are enrolled")
+def expiring_ca(binary, home):
+    need("openssl")
+    create_aged_ca(home)
+    ca = (f"-ca={home}/ca.pem", f"-key={home}/ca.key")
+    with contextlib.chdir(home):
+        run(binary, "tls", "cert", "create", "-server", *ca).ok()
+    secret = str(uuid.uuid4())
+    server = Node(binary, "-node=old", data_dir=home / "old", config={
+        "server": True, "bootstrap_expect": 1, "ca_file": f"{home}/ca.pem",
+        "cert_file": f"{home}/dc1-server-consul-0.pem",
+        "key_file": f"{home}/dc1-server-consul-0-key.pem",
+        "verify_incoming": True, "verify_server_hostname": True,
+        "acl": {"enabled": True, "tokens": {
+            "initial_management": secret, "default": secret}}}).start()
+    eventually("its node", lambda: "old" in server.cli("catalog", "nodes").out)
+    server.cli("cluster", "adopt", *ca).ok()
+    contains(server.cli("cluster", "rotate-ca").err, "not enrolled (old)")
+    aged = server.get(CLUSTER)["CAs"][0]["Pin"]
+    token = server.cli("cluster", "token", "create", "-role=server").ok().out
+    successor = Node(binary, data_dir=home / "new")
+    flags = successor.command()[2:]
+    successor.command = lambda: [binary, "cluster", "join", "-foreground",
+                                 "-node=new", *flags, token.strip()]
+    server.cli("operator", "autopilot", "set-config",
+               "-server-stabilization-time=1s").ok()
+    successor.start()
+    eventually("two voters", lambda: server.cli(
+        "operator", "raft", "list-peers").out.count("true") == 2)
+    equal(len(server.get(CLUSTER)["CAs"]), 1, "CAs while it is unsafe")
+    server.cli("leave").ok()
+    eventually("a new CA", lambda: aged not in successor.http(
+        "GET", CLUSTER, headers={"X-Consul-Token": secret}).ok().text)
 
 
 main()
