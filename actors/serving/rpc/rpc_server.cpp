@@ -7,6 +7,7 @@
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
+#include "actors/serving/rpc/packet_promise.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
@@ -411,24 +412,6 @@ void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
   auto source = source_of(*state.with, *found->second.asked, *given.answer);
   finish(self, given.number, given.answer, &source);
 }
-
-// Takes the place of a socket; a question that is dropped has no answer.
-class packet_promise final : public dns_reply_port {
-public:
-  explicit packet_promise(caf::typed_response_promise<remote_packet> promise)
-      : promise_(std::move(promise)) {}
-  ~packet_promise() override {
-    if (promise_.pending())
-      promise_.deliver(remote_packet{});
-  }
-  void send(std::string bytes) override {
-    if (promise_.pending())
-      promise_.deliver(remote_packet{std::move(bytes)});
-  }
-
-private:
-  caf::typed_response_promise<remote_packet> promise_;
-};
 
 caf::typed_response_promise<remote_packet>
 resolve(rpc_server_ptr self, const remote_question& asked) {
