@@ -52,7 +52,7 @@ server_monitor::start_probes(const std::vector<std::string>& all,
     if (now < probed.probe_due || (address != current && !is_slow))
       continue;
     probed.probe_due = instant::max();
-    probed.silent_since = probed.silent_since.value_or(now);
+    probed.silent_since = now;
     due.push_back(address);
   }
   return due;
@@ -62,10 +62,9 @@ void server_monitor::end_probe(const std::string& address, bool has_responded,
                                instant now) {
   auto& probed = servers_[address];
   probed.probe_due = now + probe_interval;
-  if (has_responded) {
-    probed.silent_since.reset();
-    probed.responded_at = now;
-  }
+  // A server that refuses connections needs no detection, and may restart.
+  probed.silent_since.reset();
+  probed.responded_at = has_responded ? std::optional(now) : std::nullopt;
 }
 
 std::optional<std::string>

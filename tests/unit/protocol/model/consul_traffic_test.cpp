@@ -56,4 +56,14 @@ TEST_CASE("a frozen Consul server is left within two seconds") {
   CHECK(server_after(5s, "none") == "a");
 }
 
+TEST_CASE("an earlier outage does not make a Consul server look frozen") {
+  model::server_monitor monitor;
+  const auto start = instant{} + 1h;
+  monitor.start_probes({"a", "b"}, "a", start);
+  monitor.end_probe("a", false, start);
+  monitor.end_probe("b", true, start + 5s);
+  monitor.start_probes({"a", "b"}, "a", start + 5s);
+  CHECK(!monitor.replacement("a", start + 5s));
+}
+
 } // namespace consul_traffic_test
