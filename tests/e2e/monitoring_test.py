@@ -11,7 +11,7 @@ import subprocess
 import urllib.parse
 import urllib.request
 
-from cluster import Cluster
+from cluster import Cluster, certificates
 from node import check, contains, equal, main, random_address, run, Skipped
 from node import test, until
 from packages import keep_until_exit, SOURCES
@@ -21,6 +21,31 @@ FETCH_SECONDS = 120
 ANSWER_SECONDS = 60
 PORT = 9090
 COMPARISON = re.compile(r" [<>] [\d.]+$")
+ONLY_IN_INCIDENTS = re.compile("job_problem|migration")
+DAY = 86400
+# A series, its values for each minute, and the alerts after ten minutes.
+INCIDENTS = [
+    ("agent_tls_cert_expiry", f"{15 * DAY}x10", ""),
+    ("agent_tls_cert_expiry", f"{13 * DAY}x10", "CertificateExpiring"),
+    ("agent_tls_cert_expiry", "0x10", "CertificateExpiring CertificateLastDay"),
+    ("agent_tls_ca_expiry", f"{31 * DAY}x10", ""),
+    ("agent_tls_ca_expiry", f"{29 * DAY}x10", "CAExpiring"),
+    ("mesh_active_root_ca_expiry", f"{31 * DAY}x10", ""),
+    ("mesh_active_root_ca_expiry", f"{29 * DAY}x10", "MeshRootExpiring"),
+    ('agent_job_problem{severity="note"}', "1x10", ""),
+    ('agent_job_problem{severity="warning"}', "_x8 1x2", ""),
+    ('agent_job_problem{severity="warning"}', "1x10", "JobFailing"),
+    ('agent_job_problem{severity="error"}', "_x8 1x2", "JobError"),
+    ('agent_job_problem{severity="error"}', "1x8 stale", ""),
+    ("members_with_problems", "0x10", ""),
+    ("members_with_problems", "2x10", "AgentsWithProblems"),
+    ("migration_lag_ms_replica", "400x10", ""),
+    ("migration_lag_ms_replica", "0+60000x10", "MigrationLag"),
+    ("migration_forward_errors", "0x3 9x6", ""),
+    ("migration_forward_errors", "0+9x10", "MigrationErrors"),
+    ("migration_cut_over", "0x10", ""),
+    ("migration_cut_over", "1x10", "HostStillOnConsul"),
+]
 
 
 @functools.cache
@@ -51,7 +76,8 @@ def queries():
         if words[0] == "expr":
             expression, limits = COMPARISON.subn("", words[1])
             equal(limits, 1, f"limits of {words[1]}")
-            yield expression
+            if not ONLY_IN_INCIDENTS.search(expression):
+                yield expression
 
 
 def ask(address, query):
@@ -69,6 +95,8 @@ def every_query(binary, home):
     (home / "backups").mkdir()
     cluster = Cluster(binary, home, config={
         "telemetry": {"prometheus_retention_time": "1m"},
+        **certificates(binary, home / "tls")["server"],
+        "connect": {"enabled": True},
         "audit": {"enabled": True, "sink": {"a": {"path": "/dev/null"}}},
         "snapshot": {"path": str(home / "backups"), "interval": "1h"}})
     targets = ", ".join(f'"{one.address}:8500"' for one in cluster.nodes)
@@ -105,6 +133,32 @@ def every_query(binary, home):
     finally:
         process.terminate()
         process.wait()
+
+
+@test("alerts fire for certificates, failing jobs and the migration")
+def incidents(home):
+    documented = re.sub("[.-]", "_",
+                        (SOURCES / "docs" / "monitoring.md").read_text())
+    background = [
+        {"series": f"consul_migration_{name}", "values": "1x10"}
+        for name in ("hosts_consul", "lag_ms_to_consul")]
+    cases = []
+    for series, values, alerts in INCIDENTS:
+        check(f"`consul_{series.split('{')[0]}`" in documented, series)
+        cases.append({
+            "name": f"{series} {values}", "interval": "1m",
+            "input_series": [{"series": f"consul_{series}", "values": values},
+                             *background],
+            "promql_expr_test": [{
+                "expr": 'count by (alertname) (ALERTS{alertstate="firing"})',
+                "eval_time": "10m",
+                "exp_samples": [
+                    {"labels": f'{{alertname="Praetor{name}"}}', "value": 1}
+                    for name in alerts.split()]}]})
+    (home / "cases.yml").write_text(json.dumps(
+        {"rule_files": [str(FILES / "alerts.yml")], "tests": cases}))
+    run(programs() / "promtool", "test", "rules", home / "cases.yml",
+        seconds=ANSWER_SECONDS).ok()
 
 
 if __name__ == "__main__":

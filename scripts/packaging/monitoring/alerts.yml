@@ -16,8 +16,8 @@ groups:
         annotations:
           summary: "The cluster has no leader and cannot accept writes."
           action: >-
-            Start enough servers to form a quorum. If they are permanently lost,
-            run praetor recover (see recovery.md in the manual).
+            Start enough servers to form a quorum, and run praetor doctor on
+            each. If they are permanently lost, see recovery.md in the manual.
       - alert: PraetorServerUnhealthy
         expr: min(consul_autopilot_healthy) < 1
         for: 1m
@@ -74,3 +74,90 @@ groups:
         annotations:
           summary: "The last successful backup is more than two days old."
           action: "See GET /v1/snapshot/backups for the latest error."
+      - alert: PraetorCertificateExpiring
+        expr: consul_agent_tls_cert_expiry < 1209600
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A TLS certificate of {{ $labels.instance }} expires within 14 days.
+          action: >-
+            Replace cert_file and key_file, then run: systemctl reload praetor
+      - alert: PraetorCertificateLastDay
+        expr: consul_agent_tls_cert_expiry < 86400
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A TLS certificate of {{ $labels.instance }} has expired or expires
+            within a day.
+          action: >-
+            Replace cert_file and key_file, then run: systemctl reload praetor
+      - alert: PraetorCAExpiring
+        expr: consul_agent_tls_ca_expiry < 2592000
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The TLS CA of {{ $labels.instance }} expires within 30 days.
+          action: >-
+            Replace the CA (see certificates.md in the manual).
+      - alert: PraetorMeshRootExpiring
+        expr: min(consul_mesh_active_root_ca_expiry) < 2592000
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The root certificate of the Connect CA expires within 30 days.
+          action: >-
+            Rotate it with: praetor connect ca set-config
+      - alert: PraetorJobFailing
+        expr: consul_agent_job_problem{severity="warning"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} reports a warning for {{ $labels.name }}.
+          action: >-
+            For the cause and the remedy, run: praetor doctor
+      - alert: PraetorJobError
+        expr: consul_agent_job_problem{severity="error"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} reports an error for {{ $labels.name }}.
+          action: >-
+            For the cause and the remedy, run: praetor doctor
+      - alert: PraetorAgentsWithProblems
+        expr: max(consul_members_with_problems) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Agents report problems, or have stopped reporting.
+          action: >-
+            For the cause and the remedy, run: praetor doctor
+      - alert: PraetorMigrationLag
+        expr: max({__name__=~"consul_migration_lag_ms_.+"}) > 30000
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The migration bridge lags by more than 30 seconds.
+          action: >-
+            For the cause, run: praetor migrate status
+      - alert: PraetorMigrationErrors
+        expr: sum(increase(consul_migration_forward_errors[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Requests that are forwarded to Consul keep failing.
+          action: >-
+            For the cause, run: praetor migrate status
+      - alert: PraetorHostStillOnConsul
+        expr: consul_migration_hosts_consul * consul_migration_cut_over > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A host runs Consul after the cut-over.
+          action: >-
+            To find the host, run: praetor migrate status
