@@ -205,6 +205,7 @@ e2e_extended = e2e_sanitized + [
   'reverse_proxy_test',
   # Several clusters.
   'migration_bridge_test', 'restore_findings_test',
+  'doctor_faults_test', 'false_success_test',
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
   'peering_mesh_test', 'peering_stream_test', 'peering_traffic_test',

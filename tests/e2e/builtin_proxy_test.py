@@ -31,6 +31,7 @@ from proxies import (
     register,
     rotate_root,
 )
+from secure_site import Site
 
 
 def sidecar(node, service, token=""):
@@ -226,6 +227,22 @@ def explain(binary):
         0, "web may send some requests to db.", '  deny {"PathPrefix":"/x"}',
         "It overrides * => * (deny, precedence 5)."))
     equal(node.cli("connect", "explain", "web").code, 2)
+
+
+@test("it denies connections while its token is rejected", extended=True)
+def revoked_token(binary, home):
+    site = Site(binary, home, size=1)
+    node = site.first
+    register(node, "db", 8080, 21000)
+    register(node, "web", 8081, 21001, [("db", 9191)])
+    intend(node, "web", "db", "allow")
+    token = site.service_token("db")
+    with echo(node, 8080), sidecar(node, "db", token), \
+            sidecar(node, "web", site.service_token("web")):
+        until("a connection", lambda: greeted(node, 9191)).close()
+        site.revoke(token)
+        intend(node, "web", "db", "deny")
+        until("a denial", lambda: not greeted(node, 9191))
 
 
 if __name__ == "__main__":

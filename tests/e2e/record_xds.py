@@ -20,7 +20,7 @@ import node
 from mesh_fields import NotForEnvoy
 from mesh_fields_test import MODULES, Fixture
 from proxies import state_of
-from xds_access_test import LISTENER, SECRET, TYPES, Stream, short
+from xds_stream import LISTENER, SECRET, TYPES, Stream, short
 
 KINDS = (TYPES + "config.cluster.v3.Cluster",
          TYPES + "config.endpoint.v3.ClusterLoadAssignment", SECRET, LISTENER,
