@@ -9,13 +9,14 @@ namespace praetor::actors {
 /// The advice of a replication job depends on the cause of its failure.
 constexpr job_kind replication_job(const char* name, const char* problem,
                                    errc cause) {
-  job_kind job{.name = name,
-               .problem = problem,
-               .advice = "Correct or delete that record in the primary "
-                         "datacenter. If the primary runs a newer release, "
-                         "upgrade the servers of this datacenter.",
-               .level = health::severity::error,
-               .is_leader_only = true};
+  job_kind job{
+      .name = name,
+      .problem = problem,
+      .advice = "If the error names an invalid record, correct it in the "
+                "primary datacenter. Otherwise check the disks of the servers "
+                "here, and that their release is as new as the primary's.",
+      .level = health::severity::error,
+      .is_leader_only = true};
   if (cause == errc::denied) {
     job.advice = "Create a token in the primary with acl = \"write\" operator "
                  "= \"write\" service_prefix \"\" { policy = \"read\" "

@@ -116,8 +116,8 @@ void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
             // The write may succeed once its dependencies have arrived.
             round->index = 0;
             if (round->outcome)
-              round->outcome = bad_input("failed to store " + record + ": " +
-                                         write.failure.text);
+              round->outcome =
+                  named("failed to store " + record, write.failure);
           }
           if (--round->pending == 0)
             finish_replication(self, data, round->outcome, round->index);
