@@ -2,6 +2,7 @@
 
 #include "actors/config/tls_files.hpp"
 #include "http/pki/agent_certificates.hpp"
+#include "http/pki/host_certificates.hpp"
 #include "protocol/base/wall_time.hpp"
 
 #include <openssl/err.h>
@@ -114,6 +115,12 @@ private:
     if (files_.authorities.empty())
       return;
     auto path = find_certificate_path(files_);
+    if (path && is_certain) {
+      for (const auto& certificate : *path)
+        out_->chain_pins.push_back(http::pin_of(*certificate));
+      for (const auto& ca : files_.authorities)
+        out_->trusted_pins.push_back(http::pin_of(*ca));
+    }
     if (path) {
       check_issuer_dates(*path);
       return;

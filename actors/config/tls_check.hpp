@@ -42,6 +42,10 @@ struct certificate_check {
   /// The first CA to expire among those in use. 0 if there is none.
   std::int64_t ca_expiry = 0;
   std::string ca_file;
+  /// On a server, the key hashes of its RPC chain and of the CAs that it
+  /// trusts.
+  std::vector<std::string> chain_pins;
+  std::vector<std::string> trusted_pins;
 
   [[nodiscard]] std::vector<certificate_problem> at(std::int64_t now) const;
   /// Fails for a problem that `previous` does not have. An existing problem

@@ -5,6 +5,8 @@
 #include "actors/messages/job_board.hpp"
 #include "protocol/base/wall_time.hpp"
 
+#include <algorithm>
+
 namespace praetor::actors {
 namespace {
 
@@ -23,6 +25,32 @@ constexpr job_kind tls_ca_job{
               "certificates from it. After each step, send them SIGHUP: "
               "systemctl reload praetor",
     .grace = {}};
+
+constexpr job_kind doubtful_tls_files_job{
+    .name = tls_files_job.name,
+    .problem = "Some peers may reject the TLS certificate",
+    .advice = tls_files_job.advice,
+    .level = health::severity::note,
+    .grace = {}};
+
+constexpr job_kind switched_ca_job{
+    .name = tls_files_job.name,
+    .problem = "New TLS connections may fail",
+    .advice =
+        "Restore the previous files, unless all agents have the new CA. In "
+        "both cases, then send SIGHUP to the agent: systemctl reload praetor",
+    .grace = {}};
+
+constexpr const char* switched_ca_text =
+    "a reload has replaced both the certificate and its CA, so agents of the "
+    "previous CA cannot reconnect";
+
+bool drops_own_ca(const certificate_check& previous,
+                  const certificate_check& fresh) {
+  return !previous.chain_pins.empty() && !fresh.trusted_pins.empty() &&
+         std::ranges::find_first_of(previous.chain_pins, fresh.trusted_pins) ==
+             previous.chain_pins.end();
+}
 
 std::int64_t certificate_time() {
   return static_cast<std::int64_t>(wall_now_ms() / 1000);
@@ -53,6 +81,12 @@ void certificate_guard::on_loaded(const agent_config& config) {
     log::warn("agent: TLS connections {} fail: {}",
               problem.is_certain ? "will" : "may", problem.text);
   const std::lock_guard guard(mutex_);
+  // Such files are consistent, and open connections hide that peers reject
+  // them. After a failure or this warning, they are the repair instead.
+  has_switched_ca_ =
+      !has_switched_ca_ && !is_rpc_failing_ && drops_own_ca(loaded_, check);
+  if (has_switched_ca_)
+    log::warn("agent: {}", switched_ca_text);
   loaded_ = std::move(check);
 }
 
@@ -62,18 +96,29 @@ status certificate_guard::may_load(const agent_config& fresh) const {
   return check.may_replace(loaded_, certificate_time());
 }
 
-void certificate_guard::report(job_board& jobs, std::int64_t now) const {
+void certificate_guard::report(job_board& jobs, std::int64_t now) {
   using kind = certificate_problem::kind;
   const std::lock_guard guard(mutex_);
   report_ca_expiry(loaded_, jobs, now);
+  is_rpc_failing_ = !loaded_.chain_pins.empty() &&
+                    std::ranges::any_of(jobs.records(), [](const auto& job) {
+                      return job.name == "server-rpc" && job.failing_since;
+                    });
+  auto problems = loaded_.at(now);
   // Expiry has its own jobs, which warn in advance.
-  for (const auto& problem : loaded_.at(now))
-    if (problem.is_certain && problem.type != kind::expired &&
-        problem.type != kind::ca_expired) {
-      jobs.fail(tls_files_job, problem.text);
-      return;
-    }
-  jobs.forget(tls_files_job);
+  std::erase_if(problems, [](const auto& problem) {
+    return problem.type == kind::expired || problem.type == kind::ca_expired;
+  });
+  auto certain =
+      std::ranges::find_if(problems, &certificate_problem::is_certain);
+  if (certain != problems.end())
+    jobs.fail(tls_files_job, certain->text);
+  else if (has_switched_ca_)
+    jobs.fail(switched_ca_job, switched_ca_text);
+  else if (!problems.empty())
+    jobs.fail(doubtful_tls_files_job, problems.front().text);
+  else
+    jobs.forget(tls_files_job);
 }
 
 std::int64_t certificate_guard::ca_expiry() const {

@@ -18,13 +18,15 @@ public:
   /// Fails if the files of `fresh` have a problem that those in use have not.
   status may_load(const agent_config& fresh) const;
   /// Times are Unix times in seconds.
-  void report(job_board& jobs, std::int64_t now) const;
+  void report(job_board& jobs, std::int64_t now);
   /// 0 if no CA is in use.
   std::int64_t ca_expiry() const;
 
 private:
   mutable std::mutex mutex_;
   certificate_check loaded_;
+  bool has_switched_ca_ = false; // in the last reload, without an overlap
+  bool is_rpc_failing_ = false;
 };
 
 } // namespace praetor::actors

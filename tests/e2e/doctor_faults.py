@@ -85,6 +85,15 @@ def server_renewed_as_client(site, _):
     reload(server, (yield server))
 
 
+@fault("replaced both the certificate and its CA", "Restore the previous",
+       wave=3)
+def server_reloaded_with_foreign_files(site, _):
+    server = site.servers[2].override(**site.foreign_ca.issue("-server"),
+                                      ca_file=str(site.foreign_ca.file))
+    server.send(signal.SIGHUP)
+    reload(server, (yield server))
+
+
 @fault("does not chain to a CA", "Correct cert_file", wave=2)
 def server_started_with_foreign_certificate(site, _):
     server = site.servers[2].override(**site.foreign_ca.issue("-server"))
