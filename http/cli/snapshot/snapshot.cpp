@@ -149,9 +149,6 @@ int snapshot_restore(call& c) {
   auto parts = parse_json(done->body); // a full restore has none
   c.report(parts ? *parts : boost::json::array());
   if (!only.empty()) {
-    for (const auto& part : items_of(parts ? *parts : nullptr))
-      if (number_of(part, "Written") + number_of(part, "Unchanged") == 0)
-        c.warn("the snapshot has no records for " + text_of(part, "Part"));
     if (!c.wants_json())
       c.to.out << restored_parts(done->body, is_dry_run) << std::flush;
     return 0;
