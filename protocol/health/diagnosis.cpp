@@ -330,7 +330,10 @@ void judge_releases(const cluster_facts& facts, findings& out) {
          "operator autopilot set-config -disable-upgrade-migration=true"});
 }
 
-void judge_backups(const backup_facts& made, findings& out) {
+void judge_backups(const cluster_facts& facts, findings& out) {
+  const auto& made = facts.backups;
+  auto leader = std::ranges::find_if(facts.agents, &agent_facts::is_leader);
+  auto where = leader == facts.agents.end() ? "" : " on " + leader->name;
   constexpr auto advice =
       "Check the backup directory on the leader (the setting snapshot.path).";
   if (!made.are_made)
@@ -340,7 +343,8 @@ void judge_backups(const backup_facts& made, findings& out) {
                    "\"/var/backups/praetor\" }"});
   else if (!made.failure.empty())
     out.push_back({severity::error, "backups",
-                   "The latest backup failed: " + made.failure, advice});
+                   "The latest backup failed" + where + ": " + made.failure,
+                   advice});
   else if (made.age_seconds && *made.age_seconds > old_backup_seconds)
     out.push_back({severity::warning, "backups",
                    "The last successful backup is " +
@@ -474,7 +478,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
     judge_peering(peering, out);
   judge_exports(facts, out);
   if (facts.has_leader)
-    judge_backups(facts.backups, out);
+    judge_backups(facts, out);
   judge_certificate("The root certificate of the Connect CA",
                     facts.mesh_root_seconds,
                     "Rotate it with a new key: praetor connect ca set-config "
