@@ -162,10 +162,11 @@ void check_forced_leave(call& c, const client::client& api,
 }
 
 void check_join(call& c, const client::client& api, bool wan) {
-  auto response = read_for_check(api, pool_request(wan));
-  auto members = client::json_body(response);
-  if (members && items_of(*members).size() == 1 &&
-      !response->headers.contains("x-consul-results-filtered-by-acls"))
+  // Unlike the member list, this count is not filtered by ACLs.
+  auto agent = json_for_check(api, {.path = "/v1/agent/self"});
+  const auto& stats = member_of(agent, "Stats");
+  if (text_of(member_of(stats, wan ? "serf_wan" : "serf_lan"), "members") ==
+      "1")
     c.warn("the agent is still the only member: it has contacted only itself");
 }
 
