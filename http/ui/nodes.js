@@ -24,15 +24,16 @@ const node_state = node => state_of(node.Checks.filter(check => !check.ServiceID
 const rank = node => `${STATES.indexOf(node.Status)} ${node.total ? health_rank(node) : 'last'}`;
 
 // Rows have a side only during a live migration.
-const SIDES = { consul: 'Consul', praetor: 'praetor', external: 'No agent' };
-const side_columns = view => view.data?.Items[0]?.Side
-  ? [{ title: 'Runs', cell: one => SIDES[one.Side] }] : [];
+const SIDES = { consul: 'runs Consul', praetor: 'runs praetor', external: 'no agent' };
+
+function remarks(view, node) {
+  const texts = [SIDES[node.Side], view.leader?.startsWith(node.Address + ':') && 'leader'];
+  return texts.some(Boolean) && h('small', null, texts.filter(Boolean).join(', '));
+}
 
 const columns = view => [
   { title: 'Node', class: 'name two', order: 'name', sort: one => one.Name.toLowerCase(),
-    cell: one => [link_to('nodes', one.Name),
-      view.leader?.startsWith(one.Address + ':') && h('small', null, 'leader')] },
-  ...side_columns(view),
+    cell: one => [link_to('nodes', one.Name), remarks(view, one)] },
   { title: 'Health', class: 'state', order: 'health', sort: rank, cell: one => status(one.Status) },
   { title: 'Services', class: 'health', order: 'instances', sort: one => -one.total,
     cell: one => with_totals(one).total ? health_bar(with_totals(one)) : '–' },
