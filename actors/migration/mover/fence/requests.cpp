@@ -16,7 +16,8 @@ result<boost::json::value> fence_request(const mover_round& round,
                   .body = body.is_null() ? "" : boost::json::serialize(body)});
   if (response.is_ok())
     return http::parse_json(*response.body);
-  if (response.status == 0)
+  if (response.status == 0 ||
+      (response.status >= 500 && !response.is_rejection()))
     return fail(errc::unavailable, response.error_text());
   if (response.status == 409)
     return fail(errc::conflict, *response.body);
