@@ -130,8 +130,18 @@ bool was_exported(const model::migration& record, const std::string& json) {
          std::ranges::count(*record.own_acls, blake2b_256(json)) > 0;
 }
 
+// The restore also erases the records that a forced cut-over did not copy.
+std::vector<std::string> uncopied_records(const consul_replica& replica) {
+  auto labels = replica.unsupported();
+  std::erase_if(labels, [](const std::string& label) {
+    return label.find(": skipped: ") == std::string::npos ||
+           label.starts_with("config entry");
+  });
+  return labels;
+}
+
 // Reports all risks together, because one flag accepts them all.
-status check_rollback(const mover_round& round,
+status check_rollback(const mover_round& round, const consul_replica& replica,
                       const storage::consul_state& consul) {
   auto record = round.record();
   if (consul.made.acl.token_of_secret(record.consul.token) &&
@@ -143,6 +153,9 @@ status check_rollback(const mover_round& round,
   if (!risks.empty())
     risks += "; a rollback would overwrite these changes. Stop those clients "
              "first. ";
+  if (auto uncopied = uncopied_records(replica); !uncopied.empty())
+    risks += "A rollback would erase records that praetor lacks: " +
+             abridged_names(uncopied) + ". ";
   if (record.pending_restore > consul.rollback_marker)
     risks += "The restore of an interrupted rollback may still reach Consul, "
              "and would erase later writes. Try again in a minute. If this "
@@ -187,13 +200,17 @@ void add_inevitable_losses(std::vector<std::string>& labels,
 }
 
 // Checks the rollback, saves what it discards, and exports the configuration.
-status prepare_rollback(mover_round& round,
+status prepare_rollback(mover_round& round, const consul_replica& replica,
                         const storage::consul_state& consul) {
-  auto allowed = check_rollback(round, consul);
-  if (allowed && round.record().force)
-    allowed = rescue_and_warn(
-        round, "rollback", "The rollback overwrites Consul's ",
-        list_direct_writes(round, consul), rescue_source::consul);
+  auto allowed = check_rollback(round, replica, consul);
+  if (allowed && round.record().force) {
+    auto overwritten = list_direct_writes(round, consul);
+    std::ranges::copy(uncopied_records(replica),
+                      std::back_inserter(overwritten.other_labels));
+    allowed =
+        rescue_and_warn(round, "rollback", "The rollback overwrites Consul's ",
+                        overwritten, rescue_source::consul);
+  }
   // If this rollback fails, its exports must not count as direct writes.
   auto record = round.record();
   for (const auto& entry : config_differences(round.local(), consul.made))
@@ -289,7 +306,8 @@ status run_rollback(mover_round& round, consul_replica& replica) {
   if (auto needed = 6 * (round.io().now() - paused_at);
       needed > rollback_pause_max)
     round.limit_time(needed);
-  if (auto prepared = prepare_rollback(round, base->content); !prepared)
+  if (auto prepared = prepare_rollback(round, replica, base->content);
+      !prepared)
     return prepared;
   // The archive must contain the config entries that were just exported.
   if (!config_differences(round.local(), base->content.made).empty())
