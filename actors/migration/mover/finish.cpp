@@ -2,6 +2,7 @@
 
 #include "actors/migration/mover/rescue.hpp"
 #include "actors/migration/mover/rollback.hpp"
+#include "storage/state/kv/key_reads.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -24,6 +25,10 @@ result<std::string> rescue_without_consul(const mover_round& round,
   text += "Its current keys and sessions are not saved. If it is lost, restore "
           "your latest backup with 'praetor snapshot restore -only=kv/ FILE'. ";
   auto copy = read_consul_copy(round);
+  // Importing a copy from before the rollback would undo newer writes.
+  if (round.record().epoch > 0 &&
+      (!copy || copy->applied < kv_changed(round.local())))
+    return text + "praetor keeps the keys that it had at the last rollback.";
   if (!copy)
     return text + "This server has no older snapshot: " + copy.failure().text;
   auto data = application_data(*copy);
