@@ -75,8 +75,13 @@ const char* next_migration_step(const json::value& report) {
       return "change or delete the records in Consul that are not copied";
   if (!items_of(member_of(report, "ConsulHosts")).empty())
     return "run 'praetor migrate host' on each host that is on Consul";
-  return phase == "cut-over" ? "run 'praetor migrate finish'"
-                             : "run 'praetor migrate cutover'";
+  if (items_of(member_of(report, "MissingHosts")).empty())
+    return phase == "cut-over" ? "run 'praetor migrate finish'"
+                               : "run 'praetor migrate cutover'";
+  return phase == "cut-over" ? "move or retire the hosts on neither side, then "
+                               "run 'praetor migrate finish'"
+                             : "move or retire the hosts on neither side, then "
+                               "run 'praetor migrate cutover'";
 }
 
 } // namespace
