@@ -2,7 +2,10 @@
 // Consul. Clients write between any two I/O steps of the mover.
 
 #include "actors/migration/mover/core.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/migration/fence.hpp"
+#include "storage/disk/memory_disk.hpp"
+#include "storage/state/acl/acl_access.hpp"
 #include "storage/state/migration/commands.hpp"
 #include "tests/sim/fake_consul.hpp"
 #include "tests/support/fault_plan.hpp"
@@ -19,6 +22,9 @@ using tests::step_fault;
 
 constexpr const char* holder_id = "00000000-0000-0000-0000-00000000000a";
 constexpr const char* record_id = "00000000-0000-0000-0000-00000000000b";
+constexpr const char* rival_id = "00000000-0000-0000-0000-00000000000c";
+constexpr const char* app_id = "00000000-0000-0000-0002-00000000000d";
+constexpr const char* app_secret = "00000000-0000-0000-0002-00000000000e";
 
 // The only writer of one record, whose kind follows from the name.
 struct client {
@@ -90,6 +96,7 @@ struct world {
   std::size_t steps = 0;
   std::multimap<std::size_t, std::function<void()>> late_effects; // by step
   modify_index home_index = 0;
+  std::shared_ptr<storage::disk> disk; // null: nothing may need saving
 
   world() {
     spdlog::set_level(spdlog::level::off);
@@ -99,6 +106,12 @@ struct world {
                        .node = {.name = "node", .address = "127.0.0.1"}});
     write(consul.state,
           model::acl_change{model::acl_begin{"secret", "accessor", 1}});
+    write(consul.state,
+          model::acl_change{model::acl_policy_put{
+              {app_id, "app", "", R"(key "lock" { policy = "write" })"}}});
+    write(consul.state,
+          model::acl_change{model::acl_token_put{.token = {app_id, app_secret},
+                                                 .policies = {{app_id, ""}}}});
     write(consul.state, model::session_create{{holder_id, "", "node"}});
     write(consul.state, model::kv_operation{.verb = model::kv_verb::lock,
                                             .key = "lock",
@@ -111,6 +124,51 @@ struct world {
     auto outcome = apply_to(side, command);
     REQUIRE(outcome.failure.text == "");
     REQUIRE(outcome.accepted);
+  }
+
+  static model::kv_operation acquire(const char* key, const char* session) {
+    return {.verb = model::kv_verb::lock, .key = key, .session = session};
+  }
+
+  static bool app_may_write(const storage::state& side) {
+    model::acl_rules rules;
+    auto token = storage::rules_of(side.acl, app_secret, "dc1", 0);
+    REQUIRE(token);
+    for (const auto& policy : token->policies)
+      merge(rules, *model::parse_acl_rules(policy->rules));
+    return model::authorizer(rules, false)
+        .allows(model::resource::key, "lock", model::access::write);
+  }
+
+  // A host without ACLs returns after the holder's session in Consul has
+  // expired.
+  bool rival_acquires(const char* key) const {
+    auto side = consul.state;
+    apply_to(side, model::session_destroy{holder_id});
+    apply_to(side, model::session_create{{rival_id, "", "node"}});
+    return apply_to(side, acquire(key, rival_id)).accepted;
+  }
+
+  void check_fence() {
+    // A fault can interrupt the fence after the home has changed.
+    for (int i = 0; i < 3 && !has_settled_fence(); ++i)
+      attempt();
+    REQUIRE(has_settled_fence());
+  }
+
+  bool has_settled_fence() const {
+    if (goal == migration_phase::cut_over)
+      return !app_may_write(consul.state) && !rival_acquires("lock");
+    return !consul.state.catalog.node(model::consul_fence_name) &&
+           !consul.state.acl.policy_named(model::consul_fence_name);
+  }
+
+  std::string saved(std::string_view step, std::string_view extension) const {
+    auto names = disk->list("saved");
+    for (const auto& name : *names)
+      if (name.starts_with(step) && name.ends_with(extension))
+        return *disk->read_all("saved/" + name, SIZE_MAX);
+    return {};
   }
 
   // Follows the fence as `consul_forwarder` does.
@@ -147,6 +205,10 @@ struct world {
     auto lock =
         home.shards[storage::shard_of("lock", home.shards.size())].get("lock");
     REQUIRE((lock && lock->session && home.catalog.session(*lock->session)));
+    // The fence never affects the home.
+    REQUIRE(*lock->session == holder_id);
+    auto token = home.acl.token(app_id);
+    REQUIRE(token->grants.policies.size() == 1);
     REQUIRE(kv_changed(home) >= home_index);
     if (local.migration->phase != migration_phase::sealed) // reads wait
       home_index = kv_changed(home);
@@ -211,7 +273,9 @@ struct world {
               now += time;
               step<model::outcome>(self, "sleep",
                                    [] { return model::outcome(); });
-            }};
+            },
+            false,
+            {disk, "saved", "server"}};
   }
 
   // Gives the operator's command, unless it is in progress, and runs a round.
@@ -243,6 +307,7 @@ struct world {
     REQUIRE(local.migration->failure == "");
     REQUIRE(local.migration->phase == goal);
     REQUIRE(local.migration->epoch == epoch + 1);
+    check_fence();
   }
 
   void move_under_faults(migration_phase phase, std::size_t stride = 1) const {
@@ -284,6 +349,141 @@ TEST_CASE_FIXTURE(world, "a direct write to an entry prevents a rollback") {
   goal = migration_phase::coexisting;
   attempt();
   CHECK(local.migration->failure.starts_with("Clients wrote directly"));
+}
+
+TEST_CASE_FIXTURE(world, "the fence follows later locks and semaphores") {
+  move_to(migration_phase::cut_over);
+  write(consul.state, model::session_create{{rival_id, "", "node"}});
+  write(consul.state, acquire("taken-lock", rival_id));
+  for (const auto* key : {"new-lock", "taken-lock"})
+    write(local, acquire(key, holder_id));
+  write(local, client{.name = ".lock", .value = R"({"Limit":2})"}.command());
+  attempt();
+  CHECK(!rival_acquires("new-lock"));
+  CHECK(!rival_acquires("taken-lock"));
+  CHECK(client{".lock"}.read(consul.state) == R"({"Limit":0,"Holders":{}})");
+  write(local, client{"new-lock"}.command());
+  attempt();
+  CHECK(!rival_acquires("new-lock"));
+  write(consul.state, model::session_destroy{rival_id});
+  move_to(migration_phase::coexisting);
+  CHECK(rival_acquires("new-lock"));
+  CHECK(client{".lock"}.read(consul.state) == R"({"Limit":2})");
+}
+
+TEST_CASE_FIXTURE(world, "the leader repairs a damaged fence") {
+  move_to(migration_phase::cut_over);
+  auto policy = consul.state.acl.policy_named(model::consul_fence_name);
+  for (const auto& damage : std::vector<model::command>{
+           client{"lock"}.command(),
+           model::catalog_deregister{model::consul_fence_name, "", ""},
+           model::acl_change{model::acl_remove{model::acl_remove::kind::policy,
+                                               policy->id}}}) {
+    write(consul.state, damage);
+    REQUIRE(!has_settled_fence());
+    attempt();
+    CHECK(has_settled_fence());
+  }
+  move_to(migration_phase::coexisting);
+}
+
+TEST_CASE_FIXTURE(world,
+                  "a deposed leader cannot fence Consul after a rollback") {
+  for (int stalled_write = 0;; ++stalled_write) {
+    world copy = *this;
+    write(copy.local, *storage::plan_cutover(*copy.local.migration, {}, false));
+    leader deposed;
+    auto io = copy.io_of(deposed);
+    int writes = 0;
+    io.call = [&, call = io.call](const actors::consul_request& request) {
+      if (request.method != "GET" && writes++ == stalled_write)
+        copy.move_to(migration_phase::coexisting);
+      return call(request);
+    };
+    // It is cut off, so it does not see the rollback either.
+    io.local = [&, last = actors::state_ptr()]() mutable {
+      if (writes <= stalled_write)
+        last = std::make_shared<const storage::state>(copy.local);
+      return last;
+    };
+    io.propose = [&, propose = io.propose](const model::command& command) {
+      return writes <= stalled_write
+                 ? propose(command)
+                 : model::outcome{.failure = fail(errc::no_leader, "deposed")};
+    };
+    std::ignore = deposed.core.run_round(io);
+    if (writes <= stalled_write) {
+      CHECK(writes == 5); // node, session, lock, policy and token
+      break;
+    }
+    copy.run_clients(1);
+    // The next snapshot reveals an unused node or session, which is removed.
+    copy.current = nullptr;
+    copy.check_fence();
+    copy.move_to(migration_phase::cut_over);
+  }
+}
+
+TEST_CASE_FIXTURE(
+    world, "a forced rollback saves direct writes before it overwrites them") {
+  move_to(migration_phase::cut_over);
+  for (const auto* key : {"stray", "lock", "later-lock"})
+    write(consul.state, client{.name = key, .value = "direct"}.command());
+  write(local, acquire("later-lock", holder_id));
+  attempt();
+  goal = migration_phase::coexisting;
+  tests::for_each_fault(
+      [&](tests::fault_plan& faults) {
+        world copy = *this;
+        copy.plan = &faults;
+        copy.current = nullptr;
+        copy.disk = std::make_shared<storage::memory_disk>();
+        copy.attempt(true);
+        if (client{"stray"}.read(copy.consul.state) == "direct")
+          return;
+        auto keys = http::parse_json(copy.saved("rollback", ".json"));
+        REQUIRE(keys);
+        CHECK(http::items_of(*keys).size() == 3);
+        CHECK(!copy.local.migration->warnings.empty());
+      },
+      5);
+}
+
+TEST_CASE(
+    "each command changes the record only in the phases where it applies") {
+  using enum migration_phase;
+  for (auto phase :
+       {coexisting, copying, draining, sealed, cut_over, rolling_back})
+    for (bool force : {false, true}) {
+      INFO(phase_name(phase), " ", force);
+      model::migration record{
+          .consul = {{"http://127.0.0.1"}}, .phase = phase, .modified = 1};
+      auto changes = [&](const result<model::migration_command>& command) {
+        if (!command)
+          CHECK(command.failure().text.ends_with("'praetor migrate status'"));
+        return command && *command != put_migration(record);
+      };
+      CHECK(changes(storage::plan_cutover(record, {}, force)) ==
+            (phase == coexisting));
+      CHECK(changes(storage::plan_rollback(record, force)) ==
+            (phase == cut_over));
+      CHECK(changes(storage::plan_finish(record, {}, force)) ==
+            (phase == coexisting || phase == cut_over));
+    }
+}
+
+TEST_CASE_FIXTURE(
+    world, "a lost Consul's older snapshot is not offered after a rollback") {
+  disk = std::make_shared<storage::memory_disk>();
+  auto finish_without_consul = [&] {
+    leader cut_off{.has_crashed = true};
+    return *cut_off.core.prepare_forced_finish(io_of(cut_off));
+  };
+  attempt();
+  CHECK(finish_without_consul().find(".json") != std::string::npos);
+  move_to(migration_phase::cut_over);
+  move_to(migration_phase::coexisting);
+  CHECK(finish_without_consul().ends_with("at the last rollback."));
 }
 
 } // namespace migration_simulation
