@@ -2,13 +2,14 @@
 """The replica, the cut-over and the rollback, against a real Consul."""
 
 import contextlib
-import http.server
 import socket
 import subprocess
 import threading
 import time
 
-from migrating import AS_ADMIN, CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
+from migrating import CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
+from migration_steps import (Relay, call, read, refusal, value_of, warnings_of,
+                             write)
 from node import HTTP_PORT, check, contains, equal, main, test, until
 
 APP_RULES = 'node_prefix "" { policy = "read" }'
@@ -16,38 +17,10 @@ WITH_MESH = {"connect": {"enabled": True}}
 HTTP_DEFAULTS = {"Kind": "service-defaults", "Name": "api", "Protocol": "http"}
 
 
-def call(agent, method, path, body=None):
-    return agent.http(method, path, body, headers=AS_ADMIN, seconds=SLOW)
-
-
-def read(agent, path):
-    response = call(agent, "GET", path)
-    return response.json() if response.status == 200 else None
-
-
-def write(agent, path, body=None, method="PUT"):
-    response = call(agent, method, path, body).ok()
-    return response.body and response.json()
-
-
-def value_of(agent, key):
-    return call(agent, "GET", f"/v1/kv/{key}?raw").text
-
-
 def sees_nodes(agent, secret):
     response = agent.http("GET", "/v1/catalog/nodes",
                           headers={"X-Consul-Token": secret})
     return response.status == 200 and bool(response.json())
-
-
-def warnings_of(migration):
-    return " ".join(migration.status()["Warnings"] or [])
-
-
-def refusal(migration, *arguments):
-    output = migration.migrate(*arguments)
-    equal(output.code, 1, f"exit code of {arguments} ({output.out})")
-    return output.err
 
 
 def await_replica(migration, path, *fields):
@@ -237,49 +210,13 @@ def round_trip(binary, home):
     accessor = read(consul, "/v1/acl/token/self")["AccessorID"]
     write(consul, f"/v1/acl/token/{accessor}",
           {"Policies": [{"Name": "global-management"}, {"Name": "hide"}]})
+    keys = read(consul, "/v1/kv/?recurse")  # before the fence locks them
     migration.migrate("cutover").ok()
     server.get("/v1/kv/hidden", headers=as_operator)
-    equal(read(server, "/v1/kv/?recurse"), read(consul, "/v1/kv/?recurse"))
+    equal(read(server, "/v1/kv/?recurse"), keys)
     check(not read(server, f"/v1/session/info/{session}"), "a session returned")
     check(all(sees_nodes(server, secret) for secret in secrets),
           "a token was lost")
-
-
-class Relay(http.server.ThreadingHTTPServer):
-    """Stands before Consul. `on_transfer` gets the method of each request for
-    a snapshot or all keys. It can delay it, or fail it by returning True."""
-
-    request_queue_size = 100
-
-    def __init__(self, consul):
-        super().__init__(("127.0.0.1", 0), RelayedRequest)
-        self.consul = consul
-        self.on_transfer = lambda method: False
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-
-class RelayedRequest(http.server.BaseHTTPRequestHandler):
-    def relay(self):
-        body = self.rfile.read(int(self.headers["Content-Length"] or 0))
-        with contextlib.suppress(OSError):  # either side may have been killed
-            if (self.path.startswith(("/v1/snapshot", "/v1/kv/?recurse"))
-                    and self.server.on_transfer(self.command)):
-                self.send_error(500)
-                return
-            response = self.server.consul.http(self.command, self.path, body,
-                                               seconds=None)
-            self.send_response(response.status)
-            for name, value in response.headers.items():
-                if name.startswith("X-Consul"):
-                    self.send_header(name, value)
-            self.send_header("Content-Length", len(response.body))
-            self.end_headers()
-            self.wfile.write(response.body)
-
-    do_GET = do_PUT = relay  # noqa: N815 (names required by the base class)
-
-    def log_message(self, *_):
-        pass
 
 
 def depose_leader_during(migration, relay, command, is_held):

@@ -60,7 +60,8 @@ def check_copy_is_read_only(agent, node):
             ("catalog/register", {"Node": node, "Address": "127.0.0.9"}),
             ("catalog/deregister", {"Node": node}),
             ("txn", [{"Service": {"Verb": "delete", "Node": node,
-                                  "Service": {"ID": "edge"}}}])):
+                                  "Service": {"ID": "edge",
+                                              "Service": "edge"}}}])):
         response = agent.http("PUT", f"/v1/{path}", body, headers=AS_ADMIN)
         equal(response.status, 409, path)
         contains(response.text, "runs Consul")
@@ -254,6 +255,7 @@ def start_mock_server(consul):
                     for member in read(consul, "/v1/agent/members")
                     if member["Name"] == "host0"]
     equal(len(mock.members), 1, "the number of members")
+    mock.members.append(read(consul, "/v1/agent/self")["Member"])
     threading.Thread(target=mock.serve_forever, daemon=True).start()
     return mock
 
