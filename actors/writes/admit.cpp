@@ -9,6 +9,7 @@
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/acl/acl_checks.hpp"
+#include "storage/state/enrollment/host_tokens.hpp"
 #include "storage/state/mesh/expansions.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/record.hpp"
@@ -93,6 +94,8 @@ status check_command_limits(const model::command& command,
 
 status prepare_acl_record(model::acl_change& change,
                           const write_context& context) {
+  if (auto ok = storage::check_host_tokens_remain(context.state, change); !ok)
+    return ok;
   auto* grants = grants_of(change);
   if (grants && !context.features.allows(model::feature_id::current_api))
     templates_to_identities(*grants, std::string(context.datacenter));

@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
+#include "storage/state/enrollment/table.hpp"
 
 namespace praetor::storage {
 namespace {
@@ -95,6 +96,32 @@ void delete_host_tokens(acl_table& acl, modify_index at,
     if (auto token = acl.token_of_secret(ids->secret))
       remove_host_acl(acl, at, kind::token, token->accessor);
   remove_host_acl(acl, at, kind::policy, host.agent_token.accessor);
+}
+
+status check_host_tokens_remain(const state& current,
+                                const model::acl_change& change) {
+  const auto* removal = std::get_if<model::acl_remove>(&change.what);
+  const auto* put = std::get_if<model::acl_token_put>(&change.what);
+  const bool updates =
+      put != nullptr && put->how == model::acl_token_put::kind::update;
+  if (!current.enrollment || (removal == nullptr && !updates))
+    return {};
+  // A host's policy has the ID of its agent token.
+  auto token = current.acl.token(updates ? put->token.accessor : removal->id);
+  if (!updates && removal->what == model::acl_remove::kind::legacy_token)
+    token = current.acl.token_of_secret(removal->id);
+  if (!token || token->expires != 0 || !token->auth_method.empty())
+    return {};
+  for (const auto& host : current.enrollment->hosts.values(""))
+    if (token->secret == host->admin_token.secret ||
+        (!updates && (token->secret == host->agent_token.secret ||
+                      token->secret == host->dns_token.secret)))
+      return bad_input(
+          "the enrolled host " + host->node +
+          " depends on this ACL record; to remove the host and its "
+          "tokens, run 'praetor cluster revoke " +
+          host->node + "'");
+  return {};
 }
 
 } // namespace praetor::storage
