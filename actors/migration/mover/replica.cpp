@@ -3,6 +3,7 @@
 #include "actors/backup/state_assessment.hpp"
 #include "actors/migration/mover/acl_reader.hpp"
 #include "actors/migration/mover/rescue.hpp"
+#include "storage/state/enrollment/host_tokens.hpp"
 #include "storage/state/migration/difference.hpp"
 
 namespace praetor::actors {
@@ -227,6 +228,7 @@ status consul_replica::update_acls(mover_round& round, modify_index index) {
 
 storage::state with_own_acls(const mover_round& round, storage::state consul) {
   add_own_acls(consul.acl, round.local().acl, own_acl_ids(round.local()));
+  add_own_acls(consul.acl, round.local().acl, host_acl_ids(round.local()));
   return consul;
 }
 
@@ -239,6 +241,8 @@ status consul_replica::store(mover_round& round, modify_index acl_index) {
   auto record = round.record();
   record.own_acls =
       add_own_acls(consul.acl, round.local().acl, own_acl_ids(round.local()));
+  // Hosts may enroll after the migration has listed the local ACLs.
+  add_own_acls(consul.acl, round.local().acl, host_acl_ids(round.local()));
   auto batch = configuration_difference(round.local(), consul);
   if (record != round.record())
     batch.migration = encode_migration(record);

@@ -77,4 +77,15 @@ void carry_over_enrollment(const state& running, state& restored) {
       std::make_shared<const enrollment_table>(std::move(table));
 }
 
+acl_table acl_with_current_hosts(const state& backup, const state& running) {
+  auto adjusted = backup;
+  adjusted.restored = std::max(newest_index(backup), backup.acl.changed()) + 1;
+  if (auto saved = std::exchange(adjusted.enrollment, nullptr))
+    for (const auto& host : saved->hosts.values(""))
+      if (!find_host(running, host->id))
+        delete_host_tokens(adjusted.acl, adjusted.restored, *host);
+  carry_over_enrollment(running, adjusted);
+  return adjusted.acl;
+}
+
 } // namespace praetor::storage

@@ -98,6 +98,17 @@ void delete_host_tokens(acl_table& acl, modify_index at,
   remove_host_acl(acl, at, kind::policy, host.agent_token.accessor);
 }
 
+std::vector<std::string> host_acl_ids(const state& current) {
+  std::vector<std::string> ids;
+  if (current.enrollment)
+    for (const auto& host : current.enrollment->hosts.values(""))
+      for (const auto* token :
+           {&host->agent_token, &host->dns_token, &host->admin_token})
+        if (!token->accessor.empty())
+          ids.push_back(token->accessor);
+  return ids;
+}
+
 status check_host_tokens_remain(const state& current,
                                 const model::acl_change& change) {
   const auto* removal = std::get_if<model::acl_remove>(&change.what);

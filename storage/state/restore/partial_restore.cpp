@@ -1,6 +1,7 @@
 #include "storage/state/restore/partial_restore.hpp"
 
 #include "protocol/model/mesh/mesh_change.hpp"
+#include "storage/state/enrollment/host_tokens.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
@@ -331,7 +332,7 @@ restore_plan plan_restore(const state& archived, const state& now,
     made.intentions();
     break;
   case kind_of::access:
-    return plan_acl_restore(archived.acl, now.acl, by);
+    return plan_acl_restore(acl_with_current_hosts(archived, now), now.acl, by);
   }
   return made.take();
 }
