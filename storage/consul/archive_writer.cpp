@@ -5,6 +5,7 @@
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/codec.hpp"
+#include "storage/state/enrollment/table.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 
@@ -48,6 +49,8 @@ public:
     add_mesh();
     if (auto peers = all_peers(from_); !peers.empty())
       out_.left_out["peerings"] = peers.size();
+    if (from_.enrollment)
+      out_.left_out["enrolled hosts"] = from_.enrollment->hosts.size();
     then([this] { add_indexes(); });
   }
 
