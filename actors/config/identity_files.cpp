@@ -30,9 +30,10 @@ result<model::host_identity> load_host_identity(const std::string& data_dir) {
     return bytes.failure();
   auto identity = model::decode_host_identity(*bytes);
   if (!identity)
-    return fail(errc::corrupt, data_dir +
-                                   "/cluster/identity is damaged; delete "
-                                   "it and run 'praetor cluster join'");
+    return fail(errc::corrupt,
+                data_dir +
+                    "/cluster/identity is damaged; move the data directory "
+                    "away, and run 'praetor cluster join' with a new token");
   return identity;
 }
 

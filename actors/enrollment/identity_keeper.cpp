@@ -199,9 +199,12 @@ void finish_refresh(identity_keeper_ptr self, bool is_outdated) {
   auto& state = self->state;
   if (!state.needs_certificate)
     state.confirmed = state.identity.trust.generation;
-  state.shared->jobs.succeed(identity_job);
-  state.last_error.clear();
-  state.is_rejected = false;
+  // A revoked server's own state may not contain its revocation.
+  if (!is_outdated || !state.is_rejected) {
+    state.shared->jobs.succeed(identity_job);
+    state.last_error.clear();
+    state.is_rejected = false;
+  }
   rejoin_servers(self);
   // A server asks the others only until it has caught up itself.
   if (is_outdated || (state.own_server && !state.server.empty())) {
@@ -344,13 +347,22 @@ void on_identity_timer(identity_keeper_ptr self) {
     fail_refresh(self, ok.failure());
 }
 
-void track_live_server(identity_keeper_state& state,
+void track_live_server(identity_keeper_ptr self,
                        const gossip::member_change& change) {
+  auto& state = self->state;
   const auto& member = change.who;
+  const bool had_none = state.live_servers.empty();
   state.live_servers.erase(member.name);
-  if (change.what != gossip::change::reaped && gossip::is_present(member) &&
-      is_server(member) && member.name != state.identity.host.node)
-    state.live_servers[member.name] = record_of(member).address;
+  if (change.what == gossip::change::reaped || !gossip::is_present(member) ||
+      !is_server(member) || member.name == state.identity.host.node)
+    return;
+  state.live_servers[member.name] = record_of(member).address;
+  // The outage is over, so the backoff starts again.
+  if (had_none && state.rounds > 2) {
+    state.rounds = 0;
+    state.untried.clear();
+    try_next_server(self);
+  }
 }
 
 identity_keeper_actor::behavior_type
@@ -382,7 +394,7 @@ identity_keeper(identity_keeper_ptr self,
       [=](at::report, const pool_event& event) {
         if (const auto* change =
                 std::get_if<gossip::member_change>(&event.what))
-          track_live_server(self->state, *change);
+          track_live_server(self, *change);
       },
   };
 }

@@ -477,6 +477,8 @@ void channel::tell_failure(const char* event, const std::string& why) {
   bool is_new = behind_gateway_ || is_tls_optional()
                     ? logged_failures_.insert(gateway_ + why).second
                     : std::exchange(core_->told[address_], why) != why;
+  // Anonymous channels are too short-lived to remember what they have logged.
+  is_new = is_new && !address_.starts_with(anonymous_prefix);
   log::write(is_new ? log::level::warn : log::level::debug,
              "agent.link: {}: address={}{} lane={} error=\"{}\"", event,
              address_, gateway_.empty() ? "" : " gateway=" + gateway_,
