@@ -15,6 +15,7 @@ import threading
 import urllib.parse
 
 from cluster import certificates
+from enrolled import Host
 from isolation import isolate_network
 from node import Node, check, contains, equal, main, run, test, text64, until
 
@@ -361,6 +362,24 @@ def explained(binary, home):
                  f"-retry-join={entry} access_key_id=x").ok().out
     contains(output, "retry_join ")
     check(SECRET[:6] not in output, "the secret is printed")
+
+
+@test("hosts enroll with auto-join in their token or in retry_join")
+def enrollment(binary, home):
+    cloud = Cloud(binary, home)
+    server = Host(binary, "first").start()
+    cloud.routes["/"] = guarded(
+        f"<R><instancesSet><item><privateIpAddress>{server.address}"
+        "</privateIpAddress></item></instancesSet></R>")
+    entry = ("provider=aws tag_key=role tag_value=server region=eu-west-1 "
+             f"access_key_id=AKID secret_access_key=key endpoint={cloud.url}")
+    for name, address, retry_join in (("web1", entry, []),
+                                      ("web2", f"{server.address}:1", [entry])):
+        host = Host(binary, name, retry_join=retry_join,
+                    token=server.new_token(Addresses=[address])["Token"])
+        host.environment = {"HOME": home, "AWS_ENDPOINT_URL": cloud.url,
+                            "AWS_EC2_METADATA_SERVICE_ENDPOINT": cloud.url}
+        server.until_writable(host.start())
 
 
 if __name__ == "__main__":

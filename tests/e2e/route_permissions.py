@@ -377,6 +377,17 @@ rows(("PUT /v1/operator/migration/cutover", MIGRATE),
      ("PUT /v1/operator/migration/finish", MIGRATE),
      ("PUT /v1/internal/migration/sync-catalog", MIGRATE),
      ("PUT /v1/internal/migration/sync-replica", MIGRATE), allowed=(409,))
+CLUSTER = "/v1/operator/cluster"
+ENROLL = "operator:write acl:write"
+rows((f"GET {CLUSTER}", "operator:read"))
+rows((f"POST {CLUSTER}/adopt", ENROLL, {"CACert": "invalid"}), allowed=(400,))
+rows((f"GET {CLUSTER}/tokens", "operator:read"),
+     (f"GET {CLUSTER}/rotation", "operator:read"),
+     (f"PUT {CLUSTER}", ENROLL, {"CertificateTTL": "1h"}),
+     (f"POST {CLUSTER}/tokens", ENROLL, {"Role": "client"}),
+     (f"POST {CLUSTER}/rotation", ENROLL, {"CA": True}),
+     (f"DELETE {CLUSTER}/token/other", ENROLL),
+     (f"DELETE {CLUSTER}/host/other", ENROLL), allowed=(409,))
 rows(("GET /v1/operator/autopilot/health", "operator:read"),
      allowed=(200, 429))
 rows(("PUT /v1/operator/autopilot/configuration", "operator:write",

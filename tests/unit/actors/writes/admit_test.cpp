@@ -61,6 +61,7 @@ TEST_CASE_FIXTURE(entrance, "no origin passes a closed feature gate") {
               model::acl_change{model::put_policy({.name = "team/a"}, false)});
   expect_gate(feature_id::current_api, mesh_write(model::virtual_ips_enable{}));
   expect_gate(feature_id::current_api, model::peering_command{});
+  expect_gate(feature_id::enrollment, model::enrollment_command{});
   expect_gate(feature_id::current_api, model::migration_command{});
 }
 

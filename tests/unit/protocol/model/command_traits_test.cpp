@@ -38,6 +38,7 @@ TEST_CASE("released commands keep their tag, fence and timer") {
   expect_row(journal_note{}, 31, false);
   expect_row(peering_command{}, 43, false);
   expect_row(migration_command{}, 45, false);
+  expect_row(enrollment_command{}, 47, false);
   expect_row(kv_operation{kv_verb::renew}, 50, true, "fsm.kvs");
   expect_row(session_create{{}, span(1)}, 51, true, "fsm.session");
   expect_row(session_renew{}, 52, true);

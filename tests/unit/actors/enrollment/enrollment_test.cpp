@@ -1,0 +1,255 @@
+#include "actors/base/wall_clock.hpp"
+#include "actors/enrollment/admission.hpp"
+#include "actors/enrollment/api_records.hpp"
+#include "actors/enrollment/renewal.hpp"
+#include "actors/enrollment/secrets.hpp"
+#include "actors/transport/link_tls.hpp"
+#include "http/pki/agent_certificates.hpp"
+#include "http/pki/host_certificates.hpp"
+#include "storage/state/codec.hpp"
+#include "storage/state/enrollment/host_tokens.hpp"
+
+#include <doctest/doctest.h>
+
+namespace praetor::actors::enrollment_test {
+
+using model::host_role;
+
+struct enrolled_cluster {
+  storage::state state;
+  model::cluster_trust trust = make_cluster_trust(
+      *http::make_agent_ca(wall_seconds()), std::string(32, 'k'), 1h);
+  model::host_record founder = host("server1", host_role::server);
+  model::join_token_record token;
+
+  enrolled_cluster() {
+    REQUIRE(apply(model::trust_create{trust, founder}).empty());
+    token.id = http::join_token_id("secret");
+    token.secret_hash = http::join_secret_hash("secret");
+    token.created_at = 1;
+    token.expires_at = INT64_MAX;
+    token.uses_max = 2;
+    REQUIRE(apply(model::join_token_create{token}).empty());
+  }
+
+  static model::host_record host(const std::string& node,
+                                 host_role role = host_role::client) {
+    model::host_request request;
+    request.node = node;
+    request.role = role;
+    auto record = make_host_record(request, "dc1");
+    record.id = record.agent_token.accessor;
+    record.join_token_id = http::join_token_id("secret");
+    return record;
+  }
+
+  std::string apply(const model::enrollment_change& change) {
+    model::change_set changes;
+    return storage::apply(state, state.applied + 1, to_command(change), changes)
+        .failure.text;
+  }
+
+  std::string enroll(const model::host_record& record,
+                     std::string replaces = {}) {
+    return apply(model::host_enroll{record, std::move(replaces)});
+  }
+
+  bool has_tokens(const model::host_record& record) const {
+    return state.acl.token_of_secret(record.agent_token.secret) != nullptr;
+  }
+
+  void restore(const storage::state& backup) {
+    storage::state_encoder encoder(backup);
+    std::string bytes;
+    for (auto part = encoder.next(); !part.empty(); part = encoder.next())
+      bytes += part;
+    model::change_set changes;
+    const model::restore_part whole{"id", 0, true,
+                                    storage::compress_state(bytes)};
+    REQUIRE(
+        storage::apply(state, state.applied + 1, whole, changes).failure.text ==
+        "");
+  }
+
+  model::host_identity server() const {
+    model::host_identity identity;
+    identity.host = founder;
+    identity.trust = trust;
+    REQUIRE(renew_server_certificate(identity, {}, "consul.", wall_now()));
+    return identity;
+  }
+
+  static bool is_server_for(const std::string& pin,
+                            const model::host_identity& peer) {
+    io::link_tls joining("consul");
+    io::link_tls serving("consul");
+    tls_identity own;
+    REQUIRE(add_signed({peer.certificate, peer.key, {}}, own));
+    REQUIRE(serving.configure(own, {}));
+    REQUIRE(joining.trust_only(pin, {}));
+    praetor::io::tls_stream client(joining.dial());
+    praetor::io::tls_stream server(serving.accept());
+    for (int flight = 0; flight < 2; ++flight) {
+      client.on_bytes(server.take_outgoing());
+      server.on_bytes(client.take_outgoing());
+    }
+    return client.is_open() &&
+           joining.kind_of(*client.raw()) == io::peer_kind::server;
+  }
+
+  static bool says(const std::string& text, const char* part) {
+    return text.find(part) != std::string::npos;
+  }
+};
+
+TEST_CASE("every truncation of a join token is reported as one") {
+  const model::join_token token{
+      host_role::server, "ab", "cd", {"[::1]:8300", "provider=aws a=b"}};
+  auto text = format_join_token(token);
+  CHECK(*model::parse_join_token(" " + text + "\r\n") == token);
+  for (std::size_t size = 1; size < text.size(); ++size)
+    for (const auto& part : {text.substr(0, size), text.substr(size)})
+      CHECK(enrolled_cluster::says(model::parse_join_token(part).failure().text,
+                                   "truncated"));
+}
+
+TEST_CASE("a request for a join token is validated") {
+  CHECK(read_join_token_request(R"({"Role":"client","Uses":3})", 0)
+            ->record.uses_max == 3);
+  for (const std::string field :
+       {R"("Uses":-1)", R"("Uses":"1")", R"("TTL":"0s")", R"("Use":1)",
+        R"("Addresses":[1])", R"("Addresses":["a b"])"})
+    CHECK(!read_join_token_request(R"({"Role":"client",)" + field + "}", 0));
+  CHECK(!read_join_token_request("{}", 0));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "a join token counts each host once") {
+  CHECK(token_of_join_secret(state, "secret"));
+  CHECK(!token_of_join_secret(state, "other"));
+  CHECK(says(enroll(host("server2", host_role::server)), "client token"));
+  CHECK(says(enroll(host("SERVER1"), founder.id), "by a server"));
+  CHECK(says(enroll(host("a\"b")), "node name"));
+  auto web = host("Web.example");
+  CHECK(enroll(web).empty());
+  CHECK(enroll(web).empty());
+  CHECK(says(enroll(host("web.example")), "has just joined"));
+  CHECK(has_tokens(web));
+  CHECK(enroll(host("web.example"), web.id).empty());
+  CHECK(!has_tokens(web));
+  CHECK(says(enroll(host("third")), "used up"));
+  CHECK(state.acl.indexes().bootstrap != 0);
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "a live node keeps its name") {
+  model::host_request request;
+  request.node = "web";
+  name_holder member{"id", true, false};
+  auto check = [&](bool may_write, wall_ns now = INT64_MAX) {
+    return check_name_is_free(state, request, &member, may_write, now);
+  };
+  CHECK(check(true).failure().code == errc::conflict);
+  request.node_id = "id";
+  CHECK(!check(false));
+  CHECK(check(true)); // a member that was configured by hand
+  auto web = host("web");
+  REQUIRE(enroll(web).empty());
+  CHECK(!check(true));
+  member.is_alive = false;
+  CHECK(!check(false, web.enrolled_at));
+  CHECK(check(false));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "the ACL API cannot lock a host out") {
+  model::acl_remove removal;
+  removal.id = founder.dns_token.accessor;
+  CHECK(!storage::check_host_tokens_remain(state, {removal}));
+  model::acl_token_put update;
+  update.how = model::acl_token_put::kind::update;
+  update.token.accessor = founder.admin_token.accessor;
+  CHECK(!storage::check_host_tokens_remain(state, {update}));
+  update.token.accessor = founder.agent_token.accessor;
+  CHECK(storage::check_host_tokens_remain(state, {update}));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster,
+                  "a restore undoes no change of hosts or keys") {
+  auto gone = host("gone");
+  auto added = host("added");
+  REQUIRE(enroll(gone).empty());
+  const auto backup = state;
+  REQUIRE(apply(model::host_revoke{gone.id, 2}).empty());
+  CHECK(says(enroll(host("gone"), gone.id), "newer token"));
+  REQUIRE(enroll(added).empty());
+  CHECK(says(apply(model::trust_update{trust}), "concurrently"));
+  ++trust.generation;
+  REQUIRE(apply(model::trust_update{trust}).empty());
+  auto acl = storage::acl_with_current_hosts(backup, state);
+  CHECK(acl.token(added.agent_token.accessor));
+  CHECK(!acl.token(gone.agent_token.accessor));
+  for (const auto& archive : {backup, state, storage::state()}) {
+    restore(archive);
+    CHECK(*storage::trust_of(state) == trust);
+    CHECK(has_tokens(added));
+    CHECK(!has_tokens(gone));
+    CHECK(state.acl.indexes().bootstrap != 0);
+  }
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster,
+                  "restored servers serve both clusters' hosts") {
+  const enrolled_cluster lost;
+  const auto own_pin = trust.authorities[0].pin;
+  restore(lost.state);
+  trust = *storage::trust_of(state);
+  CHECK(has_tokens(founder));
+  CHECK(!has_tokens(lost.founder));
+  CHECK(is_server_for(own_pin, server()));
+  CHECK(is_server_for(lost.trust.authorities[0].pin, server()));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "a pin verifies servers across rotations") {
+  const auto first = server();
+  const auto& pin = first.trust.authorities[0].pin;
+  for (int rotation = 0; rotation < 2; ++rotation) {
+    auto next = *http::make_agent_ca(wall_seconds());
+    trust.authorities.push_back(next);
+    CHECK(is_server_for(pin, server()));
+    REQUIRE(http::activate_agent_ca(trust, next.pin));
+    trust.authorities.resize(1);
+    ++trust.generation;
+    CHECK(is_server_for(pin, server()));
+    CHECK(is_server_for(next.pin, server()));
+    CHECK(!is_server_for(next.pin, first));
+  }
+  auto current = server();
+  CHECK(!update_identity(current, first));
+  CHECK(outdates_certificate(first.trust, trust, host_role::client));
+  auto foreign = enrolled_cluster().server();
+  foreign.certificate += first.trust.authorities[0].certificate;
+  CHECK(!is_server_for(pin, foreign));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "a client gets no CA key or server name") {
+  auto client = identity_for(*state.enrollment, host("web"));
+  CHECK(!says(encode_host_identity(client), "PRIVATE KEY"));
+  auto csr = *http::make_signing_request();
+  model::host_request request;
+  request.signing_request = csr.request;
+  request.role = host_role::server;
+  const auto now = wall_now();
+  auto issue = [&] {
+    return http::issue_host_certificate(trust, client.host, request, "example",
+                                        now / std::nano::den);
+  };
+  client.certificate = *issue() + trust.lineage[0];
+  client.key = csr.key;
+  CHECK(!is_server_for(trust.authorities[0].pin, client));
+  CHECK(time_until_renewal(client, now) / 1min == 30);
+  CHECK(time_until_renewal(client, now - span(1h).count()) < span{});
+  for (const auto* name : {"server.dc1.consul", "*.dc1.example"}) {
+    request.dns_names = {name};
+    CHECK(!issue());
+  }
+}
+
+} // namespace praetor::actors::enrollment_test
