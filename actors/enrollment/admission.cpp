@@ -1,7 +1,10 @@
 #include "actors/enrollment/admission.hpp"
 
 #include "http/pki/host_certificates.hpp"
+#include "protocol/health/wording.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
+
+#include <algorithm>
 
 namespace praetor::actors {
 
@@ -16,7 +19,8 @@ storage::join_token_ptr token_of_join_secret(const storage::state& state,
 status check_name_is_free(const storage::state& state,
                           const model::host_request& request,
                           const name_holder* member, bool may_write_node,
-                          wall_ns now) {
+                          wall_ns now,
+                          const std::vector<std::string>& raft_addresses) {
   constexpr span startup_time = std::chrono::seconds(30);
   auto in_use = [&](errc code, const char* holder) {
     return fail(code, "the node name \"" + request.node +
@@ -37,14 +41,23 @@ status check_name_is_free(const storage::state& state,
       return in_use(is_same_node ? errc::unavailable : errc::conflict,
                     "a live node");
   }
-  if (is_enrolled && (member == nullptr || host->generation == 0) &&
+  if (is_enrolled && host->generation == 0 &&
       host->enrolled_at > now - startup_time.count())
     return in_use(errc::unavailable, "a host that is starting");
+  // After a restore or `recover`, the catalog still shows lost servers as
+  // alive.
+  auto node = state.catalog.node(request.node);
+  if (member == nullptr && node && is_enrolled &&
+      host->role == model::host_role::server &&
+      std::ranges::none_of(raft_addresses, [&](const std::string& address) {
+        return address.starts_with(health::join_host_port(node->address, ""));
+      }))
+    return {};
   // This server's gossip may be incomplete, so the leader must agree.
-  auto health = state.catalog.check(request.node, storage::alive_check);
-  if (health && health->status != model::check_status::critical)
+  auto liveness = state.catalog.check(request.node, storage::alive_check);
+  if (liveness && liveness->status != model::check_status::critical)
     return in_use(errc::unavailable, "a live node");
-  if (!health && !host && member == nullptr && state.catalog.node(request.node))
+  if (!liveness && !host && member == nullptr && node)
     return in_use(errc::conflict, "an external node in the catalog");
   return {};
 }

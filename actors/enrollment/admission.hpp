@@ -24,7 +24,8 @@ storage::join_token_ptr token_of_join_secret(const storage::state& state,
 status check_name_is_free(const storage::state& state,
                           const model::host_request& request,
                           const name_holder* member, bool may_write_node,
-                          wall_ns now);
+                          wall_ns now,
+                          const std::vector<std::string>& raft_addresses);
 
 /// The replicated part of the identity. Only servers get the CAs' keys.
 model::host_identity identity_for(const storage::enrollment_table& table,

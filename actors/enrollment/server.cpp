@@ -238,12 +238,12 @@ void reject_host(host_call call, const error& cause) {
 }
 
 enrollment_actor spawn_enrollment_server(caf::actor_system& system,
-                                         io::loop& loop,
+                                         io::loop* loop,
                                          enrollment_server_parts parts) {
   auto server = io::spawn_main(
-      system, &loop, enrollment_server,
+      system, loop, enrollment_server,
       std::make_shared<enrollment_server_parts>(std::move(parts)));
-  return io::spawn_main(system, &loop, enrollment_gate, server);
+  return io::spawn_main(system, loop, enrollment_gate, server);
 }
 
 } // namespace praetor::actors

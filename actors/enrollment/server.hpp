@@ -78,7 +78,7 @@ using enrollment_server_ptr =
 
 /// The result accepts nothing but `at::call`, so it is safe to offer to peers.
 enrollment_actor spawn_enrollment_server(caf::actor_system& system,
-                                         io::loop& loop,
+                                         io::loop* loop,
                                          enrollment_server_parts parts);
 
 /// Responds with the host's identity, and a certificate if it asks for one.

@@ -82,7 +82,8 @@ private:
     if (auto ok = check_name_is_free(
             current, request,
             member == state.members.end() ? nullptr : &member->second,
-            may_write_node(current), host_.enrolled_at);
+            may_write_node(current), host_.enrolled_at,
+            state.shared->raft.current_leadership()->peer_addresses);
         !ok)
       return ok;
     // A request that cannot be signed must not use up the token.

@@ -75,7 +75,7 @@ caf::actor node::parts::serve_enrollment() {
       return certificates.use_enrolled(adopted, http);
     };
   auto endpoint = caf::actor_cast<caf::actor>(
-      spawn_enrollment_server(system, *loops.front(), std::move(setup)));
+      spawn_enrollment_server(system, loops.front().get(), std::move(setup)));
   carrier->offer(enrollment_server_name, endpoint);
   return endpoint;
 }

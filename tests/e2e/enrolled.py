@@ -43,3 +43,6 @@ class Host(Node):
         until(f"{count} voters", lambda: count == self.admin(
             "GET", "/v1/operator/raft/configuration").text.count(
                 '"Voter":true'), 40)
+        until("all hosts have confirmed their keys", lambda: all(
+            host["Generation"]
+            for host in self.admin("GET", API).json()["Hosts"]))

@@ -119,16 +119,23 @@ def renewal(binary):
 def restore(binary):
     lost = Host(binary, "server").start()
     client = lost.add("web")
+    second = lost.add("server2", "server")
+    lost.until_voters(2)
     lost.admin("PUT", "/v1/kv/saved", "yes").ok()
     backup = lost.admin("GET", "/v1/snapshot").ok().body
+    second.kill()
+    until("the client notices the loss", lambda: "EventMemberFailed: server2"
+          in client.log())
     lost.kill()
     server = Host(binary, "server")
     server.address = lost.address
     token = server.start().new_token("server")["Token"]
     server.admin("PUT", "/v1/snapshot", backup).ok()
+    second.token = token
+    shutil.rmtree(second.data_dir)
+    server.until_writable(second.start())
     server.until_writable(client)
     equal(server.admin("GET", "/v1/kv/saved?raw", via=client).text, "yes")
-    server.until_writable(Host(binary, "server2", token=token).start())
     until("three healthy nodes", lambda: len(server.admin(
         "GET", "/v1/health/state/passing").json()) == 3)
     until("the client is a member", lambda: client.address in server.admin(
@@ -145,8 +152,9 @@ def recovery(binary):
     server.kill()
     run(binary, "recover", "-yes", str(server.data_dir)).ok()
     server.start().until_writable(client)
-    until("the lost server has failed", lambda: "passing" not in server.admin(
-        "GET", "/v1/health/node/server2").text)
+    until("the lost server has failed", lambda: not any(
+        member["Name"] == "server2" and member["Status"] == 1
+        for member in server.admin("GET", "/v1/agent/members").json()))
     shutil.rmtree(lost.data_dir)
     lost.start()
     server.until_voters(2)

@@ -8,6 +8,7 @@ import signal
 import threading
 import time
 
+from enrolled import Host
 from migrating import AS_ADMIN, CONSUL_TOKEN, SLOW, Migration
 from node import HTTP_PORT, check, contains, equal, main, test, until
 
@@ -221,6 +222,21 @@ def frozen_server(binary, home):
         "GET", "/v1/kv/key?raw", seconds=SLOW).text == "1", SLOW)
     register(servers[1], "db", "sql")
     await_port(praetor, "sql", 1)
+
+
+@test("a host that enrolls during a migration keeps its tokens")
+def enrolled_host(binary, home):
+    consul = Migration(binary, home).consul
+    server = Host(binary, "enrolled").start()
+    token = server.new_token()["Token"]
+    local = f"-data-dir={server.data_dir}"
+    server.cli("migrate", "start", local, f"-consul-token={CONSUL_TOKEN}",
+               f"{consul.address}:{HTTP_PORT}", seconds=SLOW).ok()
+    Host(binary, "web", token=token).start()
+    until("the cut-over", lambda: server.cli(
+        "migrate", "cutover", local, seconds=SLOW).code == 0, SLOW, every=1)
+    contains(server.admin("GET", "/v1/acl/tokens").text,
+             "Agent token of host web")
 
 
 if __name__ == "__main__":

@@ -3,11 +3,13 @@
 #include "actors/enrollment/api_records.hpp"
 #include "actors/enrollment/renewal.hpp"
 #include "actors/enrollment/secrets.hpp"
+#include "actors/enrollment/server.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
+#include "tests/support/actor_world.hpp"
 
 #include <doctest/doctest.h>
 
@@ -145,7 +147,7 @@ TEST_CASE_FIXTURE(enrolled_cluster, "a live node keeps its name") {
   request.node = "web";
   name_holder member{"id", true, false};
   auto check = [&](bool may_write, wall_ns now = INT64_MAX) {
-    return check_name_is_free(state, request, &member, may_write, now);
+    return check_name_is_free(state, request, &member, may_write, now, {});
   };
   CHECK(check(true).failure().code == errc::conflict);
   request.node_id = "id";
@@ -250,6 +252,43 @@ TEST_CASE_FIXTURE(enrolled_cluster, "a client gets no CA key or server name") {
     request.dns_names = {name};
     CHECK(!issue());
   }
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster,
+                  "bad join tokens have their own rate limit") {
+  tests::actor_world world;
+  auto shared = std::make_shared<shared_state>();
+  shared->state.publish(std::make_shared<const storage::state>(state));
+  enrollment_server_parts parts;
+  parts.config = std::make_shared<agent_config>();
+  parts.shared = shared;
+  parts.metrics = std::make_shared<metrics_registry>();
+  parts.cluster = world.stand_in<cluster_client_actor>([](auto*) {
+    return caf::message_handler{
+        [](at::subscribe, const gossip_listener_actor&) {},
+        [](at::read, read_mode) { return read_index_reply(); }};
+  });
+  parts.lan = caf::actor_cast<gossip_prober_actor>(parts.cluster);
+  parts.time = &world.time;
+  auto endpoint = spawn_enrollment_server(world.system(), nullptr, parts);
+  auto is_limited = [&](const char* secret) {
+    model::host_request join;
+    join.credential.assign(32, 'c');
+    join.join_secret = secret;
+    remote_request message;
+    message.body = encode_host_request(join);
+    auto reply =
+        world.post_request<remote_reply>(endpoint, at::call::value, message);
+    world.settle();
+    REQUIRE(reply->value);
+    return says(reply->value->failure.text, "rate limit");
+  };
+  for (int i = 0; i <= failed_joins_per_second; ++i)
+    CHECK(is_limited("other") == (i == failed_joins_per_second));
+  for (int i = 0; i <= joins_per_second; ++i)
+    CHECK(is_limited("secret") == (i == joins_per_second));
+  world.pass(1s);
+  CHECK(!is_limited("other"));
 }
 
 } // namespace praetor::actors::enrollment_test
