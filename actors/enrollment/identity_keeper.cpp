@@ -48,6 +48,8 @@ struct identity_keeper_state : identity_keeper_parts {
   std::vector<std::string> discovered;
   auto_join discovery;
   bool is_discovering = false;
+  /// Restored servers answer probes, although they do not know this member.
+  bool has_missed_keys = false;
   std::set<std::string> joining; // gossip addresses
   prng chance{random_seed()};
 };
@@ -83,7 +85,8 @@ std::vector<std::string> fallback_servers(identity_keeper_ptr self) {
 // have changed their addresses or their keys.
 void rejoin_servers(identity_keeper_ptr self) {
   auto& state = self->state;
-  if (!state.live_servers.empty() || state.shared->shutdown.is_leaving() ||
+  if ((!state.live_servers.empty() && !state.has_missed_keys) ||
+      state.shared->shutdown.is_leaving() ||
       (state.own_server && state.shared->raft.current_leadership()->is_leader))
     return;
   auto addresses = state.identity.gossip_addresses;
@@ -206,6 +209,7 @@ void finish_refresh(identity_keeper_ptr self, bool is_outdated) {
     state.is_rejected = false;
   }
   rejoin_servers(self);
+  state.has_missed_keys = false;
   // A server asks the others only until it has caught up itself.
   if (is_outdated || (state.own_server && !state.server.empty())) {
     try_next_server(self);
@@ -249,6 +253,8 @@ status accept_identity(identity_keeper_state& state, const remote_reply& reply,
   if (reply.status == outdated_identity_status)
     received->servers.clear();
   auto& identity = state.identity;
+  state.has_missed_keys |= state.rounds > 0 && received->trust.generation >
+                                                   identity.trust.generation;
   const bool outdates =
       outdates_certificate(identity.trust, received->trust, identity.host.role);
   if (auto ok = update_identity(identity, *received); !ok)
