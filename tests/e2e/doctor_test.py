@@ -5,8 +5,9 @@ of its rules covers trouble that takes long to cause, such as slow disks."""
 import contextlib
 import json
 import resource
+import signal
 
-from cluster import Cluster
+from cluster import Cluster, certificates
 from journal_tokens import ROOT, Token, serving
 from node import check, contains, equal, main, Node, run, test, until
 
@@ -54,11 +55,13 @@ def lost_server(binary, home):
     last, other = all.others(lost)
     other.kill()
     until_found(last, "error quorum: The cluster has no leader")
+    until("gossip confirms the failures",
+          lambda: "praetor recover" in last.cli("doctor", seconds=60).out)
     advice = last.cli("doctor", seconds=60).out
     contains(advice, "copy their data directories")
     check("force-leave NODE" not in advice, advice)
     last.kill()
-    until_found(client, "error quorum: The cluster has no leader")
+    until_found(client, "error rpc: This agent cannot reach the servers")
 
 
 @test("limits nearly reached, certificates about to end and missing backups")
@@ -155,6 +158,43 @@ def starting_server(binary, home):
     leader.until_log("Synced service: service=db")
     for node in cluster.nodes:
         check("Sync blocked" not in node.log(), node.log())
+
+
+@test("a client with a rejected certificate is seen from both sides",
+      extended=True)
+def rejected_client(binary, home):
+    ours, theirs = (certificates(binary, home / name) for name in "ab")
+    acl = {"acl": {**RULES["acl"], "tokens": {
+        "master": "root", "agent": "root", "agent_recovery": "rescue"}},
+        "performance": {"rpc_hold_timeout": "1s"}}
+    server = serving(Node(binary, "-server", "-bootstrap", "-node=one",
+                          config=ours["server"] | acl, data_dir=home / "one"))
+    foreign = theirs["client"] | {"ca_file": ours["client"]["ca_file"]}
+    client = Node(binary, "-node=web", f"-retry-join={server.address}",
+                  config=foreign | acl, data_dir=home / "web").launch()
+    _, said = until_found(server, "error rpc: ", "-token=root")
+    contains(said[0], "on web: ")
+    contains(said[0], "unknown ca")
+    output = client.cli("doctor", "-token=root").out
+    contains(output, "unknown ca")
+    check("praetor recover" not in output and "no leader" not in output, output)
+    jobs = client.get("/v1/agent/jobs?token=rescue")["Jobs"]
+    check(any(job["Name"] == "rpc" and job["FailingSince"] for job in jobs),
+          f"{jobs}")
+    limited = Token(server, 'operator = "read" node "web" { policy = "read" }')
+    fleet = server.get("/v1/operator/agents", headers=limited.header)
+    equal((fleet["Problems"], fleet["FilteredByACLs"]), ([], True))
+    client.define("settings", ours["client"] | acl)
+    client.send(signal.SIGHUP)
+    until_resolved(server, "error rpc: ", "-token=root")
+
+
+@test("an agent of an earlier release is listed as not examined", extended=True)
+def released_client(binary, home, released):
+    server = Node(binary).start()
+    Node(released, "-node=old", f"-retry-join={server.address}",
+         data_dir=home).start()
+    until_found(server, "older release: old.")
 
 
 main()

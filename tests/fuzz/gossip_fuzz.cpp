@@ -5,6 +5,7 @@
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
 #include "protocol/gossip/memberlist.hpp"
+#include "protocol/health/agent_report.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -51,6 +52,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   }
   if (gossip::is_memberlist_stream(bytes))
     PRAETOR_ASSERT(!gossip::decode_stream(bytes));
+  if (auto report = health::decode_report(bytes)) {
+    auto read = health::decode_report(health::encode_report(*report));
+    PRAETOR_ASSERT(!read || read->problems == report->problems);
+  }
+  (void)health::decode_receipt(bytes);
   hear(bytes);
   return 0;
 }

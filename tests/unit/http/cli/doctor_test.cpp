@@ -63,7 +63,12 @@ TEST_CASE("doctor waits only once for a leader that is lost while it runs") {
       if (cluster.held_requests == 0)
         break;
       CHECK(cluster.held_requests == 1);
-      CHECK(report.find("The cluster has no leader") != report.npos);
+      const bool is_leaderless = cluster.error_text.ends_with("leader");
+      CHECK((report.find("The cluster has no leader") != report.npos) ==
+            is_leaderless);
+      CHECK((report.find("cannot reach the servers") == report.npos) ==
+            is_leaderless);
+      CHECK(report.find("praetor recover") == report.npos);
       CHECK(report.find("Failed to read") == report.npos);
     }
     CHECK(successes > 5);

@@ -548,6 +548,18 @@ TEST_CASE("distant members get coordinates, and lost packets accuse none") {
   CHECK(distance(*first, *second) > 300ms);
 }
 
+TEST_CASE("probes that succeed only over TCP are counted until UDP works") {
+  tests::gossip_world world(lan_settings(), 1);
+  world.add_many(2);
+  world.join_all();
+  world.weather.loss = 1;
+  world.run(15s);
+  CHECK(world.core(0).counted().tcp_only_streak >= 3);
+  world.weather.loss = 0;
+  world.run(10s);
+  CHECK(world.core(0).counted().tcp_only_streak == 0);
+}
+
 TEST_CASE("only consecutive slow acks make a member distant") {
   distant_members members;
   members.on_ack("a", 900ms);
