@@ -39,16 +39,16 @@ void note_blocked(agent_state& state, const model::command& command,
 void report_sync_state(const agent_state& state) {
   auto& jobs = state.context->published->jobs;
   if (!state.sync_error.empty())
-    jobs.fail(anti_entropy_job, state.sync_error);
-  else if (!state.blocked.empty())
+    return; // reporting it again would count as another failure
+  if (!state.blocked.empty())
     jobs.fail(anti_entropy_job, "blocked by ACLs: " + *state.blocked.begin());
   else if (state.syncs_in_progress == 0)
     jobs.succeed(anti_entropy_job);
 }
 
 void note_sync_error(agent_state& state, std::string cause) {
+  state.context->published->jobs.fail(anti_entropy_job, cause);
   state.sync_error = std::move(cause);
-  report_sync_state(state);
 }
 
 // An anti-entropy run retries all blocked records. The tag stays until it has
@@ -264,7 +264,7 @@ void compare(agent_ptr self) {
     if (why.code == errc::denied)
       self->state.blocked = {"node info"};
     else
-      self->state.sync_error = why.text;
+      note_sync_error(self->state, why.text);
     update_blocked_tag(self);
   };
   auto& state = self->state;

@@ -17,7 +17,8 @@ constexpr job_kind cloud_discovery_job{
     .problem = "Cloud auto-join failed",
     .advice =
         "Check the provider's settings in retry_join, and its credentials.",
-    .expiry = std::chrono::minutes(2)};
+    .expiry = std::chrono::minutes(2),
+    .must_recur = true};
 
 auto_join::address_list
 discover_join_addresses(const auto_join::address_list& entries,
