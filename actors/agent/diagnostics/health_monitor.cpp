@@ -60,8 +60,7 @@ void health_monitor::start() {
   request(self_, context_->lan, at::read::value)
       .then(
           [this](const gossip_members_ptr& pool) {
-            security_gaps_ =
-                find_security_gaps(context_->config(), pool->encrypted);
+            encrypts_gossip_ = pool->encrypted;
           },
           [](caf::error&) {}); // the node is stopping
 }
@@ -184,7 +183,8 @@ void health_monitor::collect_problems() {
   }
   auto found = find_proxy_problems(*context_);
   found.insert(found.end(), host_problems_.begin(), host_problems_.end());
-  found.insert(found.end(), security_gaps_.begin(), security_gaps_.end());
+  auto gaps = find_security_gaps(*context_->current_config(), encrypts_gossip_);
+  found.insert(found.end(), gaps.begin(), gaps.end());
   std::set<std::string> seen;
   auto jobs = current_jobs(*context_);
   now = context_->time->now(); // not before the time of any record

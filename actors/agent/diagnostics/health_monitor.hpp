@@ -55,13 +55,13 @@ private:
   std::set<std::string> failed_wan_servers_;
   agent_problems problems_;
   agent_problems host_problems_;
-  agent_problems security_gaps_;
   token_store::ptr checked_tokens_;
   instant next_token_check_{};
   instant next_host_check_{};
   instant next_probe_{};
   std::optional<instant> next_sync_; // while anti-entropy fails
-  bool is_cut_off_ = false;          // a client agent that reaches no server
+  bool encrypts_gossip_ = true;
+  bool is_cut_off_ = false; // a client agent that reaches no server
 };
 
 } // namespace praetor::actors
