@@ -24,6 +24,8 @@ std::string describe_group(const problem_group& group) {
     text.replace(at, hosts_marker.size(), nodes);
   if (auto minutes = group.problem.seconds / 60; minutes > 1)
     text += " (for " + std::to_string(minutes) + " minutes)";
+  if (nodes.ends_with(" more"))
+    text += " (all hosts: GET /v1/operator/agents)";
   return printable(text);
 }
 
@@ -34,7 +36,9 @@ bool restates(const agent_problem& problem, const finding& known) {
   if (problem.check == "raft-snapshot")
     return known.what.find("a Raft snapshot") != std::string::npos;
   if (known.check == "migration")
-    return problem.check.starts_with("migration-");
+    return problem.check.starts_with("migration-") &&
+           known.what.ends_with(
+               problem.what.substr(problem.what.find(": ") + 1));
   return known.check == problem.check &&
          (known.check == "rpc" || known.check == "backups" ||
           known.check == "peering");
@@ -81,10 +85,10 @@ finding explain_missing_leader(const cluster_facts& facts) {
             "were not examined: " +
                 facts.connection_failure,
             connection_advice};
-  std::string leader;
+  auto leader = facts.reported_leader;
   std::size_t servers = 0;
   std::size_t silent = 0;
-  std::size_t stopped = 0; // unlike a timeout, this rules out a partition
+  std::size_t stopped = 0; // a partition usually causes timeouts instead
   for (const auto& agent : facts.agents) {
     servers += agent.is_server ? 1 : 0;
     silent += agent.silence.empty() ? 0 : 1;
@@ -100,13 +104,12 @@ finding explain_missing_leader(const cluster_facts& facts) {
   const auto* no_leader = "The cluster has no leader and cannot accept writes.";
   if (leader.empty() && stopped > 0 && servers - stopped < quorum &&
       gossiping > 0 && gossiping < quorum)
-    return {severity::error, "quorum", no_leader,
-            "Start enough servers to form a quorum. Only if you have confirmed "
-            "on their hosts that they are permanently lost, stop the other "
-            "servers, copy their data directories, and run this command, which "
-            "may lose recent writes: praetor recover DATA_DIR..."};
-  if (leader.empty())
-    leader = facts.reported_leader;
+    return {
+        severity::error, "quorum", no_leader,
+        "Start enough servers to form a quorum. If they are running, a "
+        "firewall rejects this server. Only if they are permanently lost, stop "
+        "the other servers, copy their data directories, and run this command, "
+        "which may lose recent writes: praetor recover DATA_DIR..."};
   if (!leader.empty())
     return {severity::error, "quorum",
             "The queried server has no leader, but " + printable(leader) +

@@ -10,27 +10,29 @@ namespace {
 constexpr job_kind agent_token_job{
     .name = "agent-token",
     .problem = "The agent token does not work",
-    .advice = "Create a token with the node's identity, then run on that host: "
-              "praetor acl set-agent-token agent TOKEN",
+    .advice = "Create a token with the node's identity, save it in acl.tokens "
+              "for the next start, and run on that host: praetor acl "
+              "set-agent-token agent TOKEN",
     .grace = std::chrono::seconds(2)};
 constexpr job_kind default_token_job{
     .name = "default-token",
     .problem = "The default token does not work",
-    .advice = "Create a token, then run on that host: praetor acl "
-              "set-agent-token default TOKEN",
+    .advice = "Create a token, save it in acl.tokens for the next start, and "
+              "run on that host: praetor acl set-agent-token default TOKEN",
     .grace = std::chrono::seconds(2)};
 constexpr job_kind files_token_job{
     .name = "registration-token",
     .problem = "The config_file_service_registration token does not work",
-    .advice =
-        "Create a token with service:write, then run on that host: praetor acl "
-        "set-agent-token config_file_service_registration TOKEN",
+    .advice = "Create a token with service:write, save it in acl.tokens for "
+              "the next start, and run on that host: praetor acl "
+              "set-agent-token config_file_service_registration TOKEN",
     .grace = std::chrono::seconds(2)};
 constexpr job_kind dns_token_job{
     .name = "dns-token",
     .problem = "DNS answers NXDOMAIN for every service",
-    .advice = "Create a token with the templated policy builtin/dns, then run "
-              "on that host: praetor acl set-agent-token dns TOKEN",
+    .advice = "Create a token with the templated policy builtin/dns, save it "
+              "in acl.tokens for the next start, and run on that host: praetor "
+              "acl set-agent-token dns TOKEN",
     .grace = std::chrono::seconds(2)};
 
 void judge_own_token(const agent_context& context, const std::string& secret,

@@ -26,6 +26,7 @@ int doctor(call& c) {
     return api.exit_code();
   auto gathered = doctor::gather([&](const std::string& path) {
     client::request request;
+    request.timeout = std::chrono::seconds(30); // the agent may be frozen
     constexpr std::string_view datacenter_query = "?dc=";
     auto query = path.find(datacenter_query);
     request.path = path.substr(0, query);
