@@ -230,7 +230,8 @@ void judge_members(const cluster_facts& facts, findings& out) {
                      "Member " + name + " failed and rejoined " +
                          counted(count, "time") + " within an hour.",
                      "Check that host for packet loss, CPU saturation or agent "
-                     "restarts."});
+                     "restarts. Behind NAT or a port mapping, check "
+                     "advertise_addr and advertise_ports."});
 }
 
 // Autopilot removes a failed server, which then looks like one that has left.
