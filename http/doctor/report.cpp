@@ -325,6 +325,10 @@ result<cluster_facts> read_facts(const api_reader& api) {
   facts.has_leader = has_leader;
   if (!has_servers && !leader->body.ends_with("No cluster leader"))
     facts.connection_failure = printable(leader->body);
+  auto local = read_if_served(api, "agent jobs", "/v1/agent/jobs", facts);
+  // Each further request would wait for a server to resolve its token.
+  if (!facts.connection_failure.empty() && !facts.unknown.empty())
+    return facts;
   if (has_servers)
     for (const auto& one :
          items_of(read(api, "server status", "/v1/operator/servers", facts)))
@@ -340,8 +344,7 @@ result<cluster_facts> read_facts(const api_reader& api) {
   // Without servers, the DNS token seems to have no permissions.
   if (has_servers)
     add_dns_facts(api, facts);
-  add_agent_reports(
-      fleet, read_if_served(api, "agent jobs", "/v1/agent/jobs", facts), facts);
+  add_agent_reports(fleet, local, facts);
   if (has_leader)
     add_proxies(api, facts);
   return facts;

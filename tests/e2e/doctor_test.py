@@ -177,6 +177,7 @@ def rejected_client(binary, home):
     contains(said[0], "unknown ca")
     output = client.cli("doctor", "-token=root").out
     contains(output, "unknown ca")
+    check(output.count("Failed to read") <= 1, output)
     check("praetor recover" not in output and "no leader" not in output, output)
     jobs = client.get("/v1/agent/jobs?token=rescue")["Jobs"]
     check(any(job["Name"] == "rpc" and job["FailingSince"] for job in jobs),
