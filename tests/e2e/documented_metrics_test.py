@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""docs/monitoring.md lists exactly the metrics and alerts that exist."""
+"""The manual lists exactly the metrics and alerts that exist."""
 
 import re
 
@@ -95,8 +95,8 @@ def same_alerts():
     in_rules = re.findall(r"alert: (\w+).*?severity: (\w+)", rules.read_text(),
                           re.DOTALL)
     check(in_rules, f"{rules} has no alerts")
-    on_page = re.findall(r"^\| `(Praetor\w+)` \| (\w+) \|", PAGE.read_text(),
-                         re.MULTILINE)
+    page = (SOURCES / "docs" / "alerts.md").read_text()
+    on_page = re.findall(r"^\| `(Praetor\w+)` \| (\w+) \|", page, re.MULTILINE)
     equal(sorted(on_page), sorted(in_rules), "alerts and their severities")
 
 
