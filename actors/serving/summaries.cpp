@@ -62,10 +62,12 @@ struct summary_writer {
   bool write_failures() const {
     const storage::catalog_summary summary(catalog, who);
     const auto subjects = summary.subjects();
-    write_failure_report(json, health::group_failures(subjects),
-                         [this](const model::health_subject& failing) {
-                           return storage::find_onset(state, failing, who);
-                         });
+    write_failure_report(
+        json, health::group_failures(subjects),
+        [this](const model::health_subject& failing) {
+          return storage::find_onset(state, failing, who);
+        },
+        summary.services(), summary.acls_hide_instances());
     return summary.acls_hide_instances();
   }
 

@@ -26,6 +26,17 @@ failure_findings(const boost::json::value& report) {
                         text_of(group, "Topic"), text_of(group, "Summary"),
                         advice + text_of(group, "Cause")});
   }
+  if (auto drained = text_of(report, "Drained"); !drained.empty())
+    findings.push_back(
+        {severity::warning, "services",
+         "All instances of these services are in maintenance: " + drained + ".",
+         "Start another instance, or disable the maintenance that this lists "
+         "on their hosts: praetor maint"});
+  if (truth_of(report, "FilteredByACLs"))
+    findings.push_back(
+        {severity::note, "unexamined",
+         "Not examined, because the token may not read them: some services.",
+         "Use a token with the policy builtin/global-read-only."});
   if (auto omitted = number_of(report, "Omitted"); omitted > 0)
     findings.push_back(
         {severity::note, "services",

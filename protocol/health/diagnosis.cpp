@@ -486,7 +486,8 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
                     "-config-file=FILE",
                     out);
   judge_reports(facts, out);
-  out.insert(out.end(), facts.failures.begin(), facts.failures.end());
+  // These name what other findings have in common, such as a zone.
+  out.insert(out.begin(), facts.failures.begin(), facts.failures.end());
   judge_coverage(facts, out);
   std::stable_sort(out.begin(), out.end(),
                    [](auto& a, auto& b) { return a.level < b.level; });

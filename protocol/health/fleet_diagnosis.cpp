@@ -9,7 +9,8 @@ namespace praetor::health {
 namespace {
 
 constexpr const char* doctor_token_advice =
-    "Use a token with operator = \"read\", agent_prefix \"\" "
+    "Use a token with operator = \"read\", agent_prefix \"\", "
+    "service_prefix \"\" "
     "and node_prefix \"\" { policy = \"read\" }.";
 
 // The text always names its origin, whatever the agent has sent.

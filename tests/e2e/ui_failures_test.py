@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The overview and `doctor` name what failures have in common."""
 
-from node import Node, check, contains, equal, main, test
+from node import Node, check, contains, equal, main, test, until
 from ui_pages import look_at, see, see_with
 
 ROOT = {"headers": {"X-Consul-Token": "root"}}
@@ -52,6 +52,19 @@ def lost_zone(binary):
     tab.until_text("doctor ran at")
     equal(tab.text(".problems").count("failing"), 1)
     look_at(tab, "lost-zone")
+
+
+@test("doctor names a drained service, and services that ACLs hide")
+def drained_and_hidden(binary):
+    node = Node(binary, config=DENY).start()
+    node.put("/v1/agent/service/register", {"Name": "web"}, **ROOT)
+    node.put("/v1/agent/service/maintenance/web?enable=true", **ROOT)
+    until("the finding", lambda: "maintenance: web." in str(findings(node)))
+    node.put("/v1/acl/policy",
+             {"Name": "operator", "Rules": 'operator = "read"'}, **ROOT)
+    token = node.put("/v1/acl/token", {"Policies": [{"Name": "operator"}]},
+                     **ROOT).json()["SecretID"]
+    contains(str(node.get(f"/v1/agent/doctor?token={token}")), "some services")
 
 
 @test("a bad deploy shows the version, the cause and the preceding change")

@@ -228,7 +228,9 @@ void write_group(json_writer& json, const failure_group& group,
 
 void write_failure_report(json_writer& json,
                           const std::vector<health::failure_group>& groups,
-                          const onset_finder& find_onset) {
+                          const onset_finder& find_onset,
+                          const std::vector<model::service_summary>& services,
+                          bool is_filtered) {
   const auto count = std::min(groups.size(), failure_report::groups_max);
   json.begin_object();
   json.key("Groups");
@@ -237,6 +239,12 @@ void write_failure_report(json_writer& json,
     failure_report::write_group(json, groups[i], find_onset);
   json.end_array();
   json.field("Omitted", std::uint64_t{groups.size() - count});
+  std::vector<std::string> drained;
+  for (const auto& service : services)
+    if (service.maintenance == service.total())
+      drained.push_back(failure_report::shortened(service.name));
+  json.field("Drained", printable(failure_report::listed(drained)));
+  json.field("FilteredByACLs", is_filtered);
   json.end_object();
 }
 

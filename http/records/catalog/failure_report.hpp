@@ -16,6 +16,8 @@ using onset_finder =
 
 void write_failure_report(json_writer& json,
                           const std::vector<health::failure_group>& groups,
-                          const onset_finder& find_onset);
+                          const onset_finder& find_onset,
+                          const std::vector<model::service_summary>& services,
+                          bool is_filtered);
 
 } // namespace praetor::http

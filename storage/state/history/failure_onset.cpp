@@ -39,8 +39,11 @@ bool changes_status(const change& update, const model::check& cause) {
 }
 
 bool concerns(const change& update, const model::health_subject& failing) {
-  if (update.kind == change_kind::node)
-    return update.before && update.after;
+  if (update.kind == change_kind::node) {
+    // An agent adds all its metadata in its first sync, which is no cause.
+    const auto* old = update.old<model::node>();
+    return old && update.after && old->meta && !old->meta->empty();
+  }
   if (update.kind == change_kind::check || !failing.instance)
     return false;
   if (update.kind == change_kind::service)
