@@ -5,8 +5,10 @@
 #include "actors/config/container.hpp"
 #include "actors/config/flags.hpp"
 #include "actors/config/runnable.hpp"
+#include "actors/gossip/keyring_file.hpp"
 #include "actors/messages/job_board.hpp"
 #include "protocol/base/strings.hpp"
+#include "storage/disk/posix_disk.hpp"
 
 #include <algorithm>
 
@@ -24,9 +26,21 @@ constexpr job_kind restart_required_job{
     .name = "restart-required",
     .problem = "Changed settings are not in effect",
     .advice =
-        "Restart the agent, one server at a time: systemctl restart praetor",
+        "Restart the agent (servers one at a time): systemctl restart praetor",
     .level = health::severity::note,
     .grace = {}};
+
+// A restart would then ignore `encrypt` too.
+bool has_saved_gossip_keys(const agent_config& config) {
+  if (config.tls.enrollment.is_applied)
+    return true;
+  if (config.encryption.disable_keyring_file || config.data_dir.empty())
+    return false;
+  auto ring = keyring_file(std::make_shared<storage::posix_disk>(),
+                           config.data_dir + "/serf", "local.keyring")
+                  .load();
+  return ring && !ring->empty();
+}
 
 void log_unapplied_settings(const agent_config& previous,
                             const reload_plan& plan) {
@@ -94,6 +108,8 @@ config_reloader::apply_files(node& running, reload_trigger trigger) {
   if (auto ok = running.check_new_certificates(plan.config); !ok)
     return bad_input("Failed reloading tls configuration: " +
                      ok.failure().text + "; the previous files stay in use");
+  if (has_saved_gossip_keys(*previous))
+    std::erase(plan.needs_restart, "encrypt");
   set_log_level(plan.config.log.level);
   log_unapplied_settings(*previous, plan);
   running.redefine(std::move(plan.config));

@@ -69,6 +69,13 @@ def persisted_tokens(binary, home):
     node.until_log("a persisted ACL token overrides")
 
 
+@test("`encrypt` needs no restart once the keyring is saved")
+def rotated_gossip_key(binary, home):
+    node = server(binary, home, encrypt="pUqJrVyVRj5jsiYEkM/tFQ==")
+    response = reload(node, encrypt="AAqJrVyVRj5jsiYEkM/tFQ==")
+    equal(response.headers.get("X-Praetor-Restart-Required"), None)
+
+
 @test("a reload names the settings that need a restart until they are undone")
 def restart_required(binary):
     node = Node(binary).start()
