@@ -1,6 +1,7 @@
 #include "actors/raft/log_writer.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/common_jobs.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -98,6 +99,7 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
       [=](at::read) {
         auto& files = *self->state.files;
         auto room = files.disk->space(files.directory);
+        process_jobs().report(data_dir_job, room, "raft");
         return room ? *room : storage::disk_space{};
       },
   };
