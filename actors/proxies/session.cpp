@@ -31,6 +31,8 @@ void report_ended_stream(const proxy_session_parts& parts,
                          const std::string& cause) {
   bool is_denied = code == grpc_code::unauthenticated ||
                    code == grpc_code::permission_denied;
+  if (cause.find("primary-dc-down") != std::string::npos)
+    return; // the token is not at fault, and the job "rpc" reports the outage
   if (!parts.jobs || !stream.is_proxy || code == grpc_code::ok ||
       (!is_denied && stream.proof.empty()) ||
       !parts.board->is_disconnected(stream.client))

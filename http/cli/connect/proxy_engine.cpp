@@ -183,7 +183,9 @@ private:
     for (auto& one : round.begun)
       asking_[one] =
           std::make_unique<question_thread>(api_, one, inbox_, engine_);
-    if (round.refusal && round.refusal->status() == 403)
+    // An agent without servers also responds with 403, which is no revocation.
+    if (round.refusal && round.refusal->status() == 403 &&
+        round.refusal->body().find("primary-dc-down") == std::string::npos)
       deny_inbound();
     if (round.refusal)
       return fail(errc::denied, round.refusal->body());
