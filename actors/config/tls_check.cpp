@@ -249,7 +249,8 @@ status certificate_check::may_replace(const certificate_check& previous,
 certificate_check check_certificates(const agent_config& config) {
   certificate_check check;
   const auto& tls = config.tls;
-  certificate_checker("RPC", tls.rpc, check).check_rpc(config);
+  if (!tls.enrollment.enabled && !tls.enrollment.is_applied)
+    certificate_checker("RPC", tls.rpc, check).check_rpc(config);
   if (config.ports.https > 0)
     certificate_checker("HTTPS", tls.https, check)
         .check_listener(tls.https.verify_incoming);

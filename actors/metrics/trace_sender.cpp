@@ -15,7 +15,8 @@ constexpr job_kind trace_export_job{
     .problem = "Failed to export traces",
     .advice =
         "Start the collector, or correct its address and restart the agent.",
-    .expiry = std::chrono::minutes(5)};
+    .expiry = std::chrono::minutes(5),
+    .must_recur = true};
 
 constexpr const char* traces_path = "/v1/traces";
 

@@ -18,7 +18,8 @@ constexpr job_kind recursor_job{
     .advice = "Check that the recursors are reachable, or correct the setting "
               "and reload the agent (systemctl reload praetor, or SIGHUP).",
     .grace = std::chrono::seconds(5),
-    .expiry = std::chrono::minutes(1)};
+    .expiry = std::chrono::minutes(1),
+    .must_recur = true};
 
 // A query starts a new lookup of a recursor's name after this time.
 constexpr span recursor_name_ttl = std::chrono::seconds(30);

@@ -341,8 +341,8 @@ result<cluster_facts> read_facts(const api_reader& api) {
   if (has_leader)
     add_leader_facts(api, members, facts);
   add_client(api, facts);
-  // Without servers, the DNS token seems to have no permissions.
-  if (has_servers)
+  // Without a leader, the DNS token may seem to have no permissions.
+  if (has_leader)
     add_dns_facts(api, facts);
   add_agent_reports(fleet, local, facts);
   if (has_leader)
