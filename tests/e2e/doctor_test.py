@@ -198,4 +198,13 @@ def released_client(binary, home, released):
     until_found(server, "older release: old.")
 
 
+@test("a running server whose data directory is gone is reported")
+def missing_data_directory(binary, home):
+    node = Node(binary, "-server", "-bootstrap", data_dir=home / "s").start()
+    (home / "s").rename(home / "moved")
+    until("the finding", lambda: "statvfs" in node.cli("doctor").out)
+    (home / "moved").rename(home / "s")
+    until("no finding", lambda: "statvfs" not in node.cli("doctor").out)
+
+
 main()
