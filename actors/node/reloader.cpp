@@ -97,6 +97,12 @@ config_reloader::apply_files(node& running, reload_trigger trigger) {
   if (!fresh)
     return fresh.failure();
   auto previous = running.current_config();
+  // Continuing would drop mutual TLS and the host's tokens.
+  if (previous->tls.enrollment.is_applied &&
+      (!fresh->tls.enrollment.is_applied ||
+       fresh->data_dir != previous->data_dir))
+    return bad_input("this host is enrolled: data_dir must remain " +
+                     previous->data_dir + ", with a readable cluster/identity");
   auto plan = plan_reload(*previous, *std::move(fresh), trigger);
   // If a new certificate is still missing, its arrival repeats the reload.
   files_.watch_certificates(certificate_paths(plan.config));
