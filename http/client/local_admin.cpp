@@ -27,7 +27,7 @@ error admin_access_error(int number) {
   return fail(errc::io, health::system_error_text(number));
 }
 
-result<uid_t> listener_user(const std::string& socket_path) {
+result<ucred> listener_process(const std::string& socket_path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   socket_path.copy(std::data(address.sun_path), sizeof address.sun_path - 1);
@@ -44,7 +44,21 @@ result<uid_t> listener_user(const std::string& socket_path) {
   ::close(socket);
   if (!is_known)
     return admin_access_error(number);
-  return peer.uid;
+  return peer;
+}
+
+// "ns/net" is inaccessible if the process has more capabilities than the
+// caller. The inodes below "net" also differ between namespaces.
+bool shares_network_namespace(pid_t process) {
+  auto is_shared = [&](const std::string& entry) {
+    struct stat own {};
+    struct stat other {};
+    return ::stat(("/proc/self" + entry).c_str(), &own) == 0 &&
+           ::stat(("/proc/" + std::to_string(process) + entry).c_str(),
+                  &other) == 0 &&
+           own.st_ino == other.st_ino;
+  };
+  return is_shared("/ns/net") || is_shared("/net/unix");
 }
 
 // The listener must be able to read the file itself. Otherwise a link could
@@ -79,19 +93,23 @@ bool is_servers_address(const std::string& directory,
   return lines && std::ranges::count(split_on(*lines, '\n'), address) > 0;
 }
 
-status use_admin_socket(const std::string& data_dir, bool has_address,
-                        settings& resolved) {
-  auto directory = pin_admin_directory(data_dir);
+status use_admin_socket(const std::optional<std::string>& data_dir,
+                        bool has_address, settings& resolved) {
+  auto directory = pin_admin_directory(data_dir.value_or(packaged_data_dir));
   if (!directory)
     return directory.failure();
   auto socket_path = *directory + "/" + admin_socket_name;
-  auto listener = listener_user(socket_path);
+  auto listener = listener_process(socket_path);
   if (!listener)
     return listener.failure();
+  // In another namespace, the same address belongs to a different agent.
+  if (!data_dir && !shares_network_namespace(listener->pid))
+    return fail(errc::unavailable,
+                "the server is in another network namespace");
   if (has_address && !is_servers_address(*directory, resolved))
     return bad_input("-http-addr is not an address of that server; omit it, "
                      "or use an ACL token instead of -data-dir");
-  auto token = read_admin_token(*directory, *listener);
+  auto token = read_admin_token(*directory, listener->uid);
   if (!token)
     return token.failure();
   resolved.scheme = "http";
@@ -125,7 +143,7 @@ status select_local_admin(const overrides& flags, const environment& env,
   bool has_address = !flags.address.value_or("").empty();
   const bool has_token_flag = flags.token || flags.token_file;
   if (flags.data_dir) {
-    if (auto ok = use_admin_socket(*flags.data_dir, has_address, resolved); !ok)
+    if (auto ok = use_admin_socket(flags.data_dir, has_address, resolved); !ok)
       return named("data directory " + *flags.data_dir, ok.failure());
     (has_token_flag ? resolved.admin_token : resolved.token).clear();
     return {};
@@ -136,8 +154,7 @@ status select_local_admin(const overrides& flags, const environment& env,
   has_address = has_address || !look_up(env, "HTTP_ADDR").value_or("").empty();
   // After a failure, the command runs without a token, as on any other host.
   static_cast<void>(
-      use_admin_socket(env("PRAETOR_DATA_DIR").value_or(packaged_data_dir),
-                       has_address, resolved));
+      use_admin_socket(env("PRAETOR_DATA_DIR"), has_address, resolved));
   return {};
 }
 

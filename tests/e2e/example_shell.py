@@ -10,6 +10,7 @@ import select
 import subprocess
 
 from builds import need
+from isolation import ADMIN_DIRECTORY
 from node import Skipped, check, clean_environment, run, until
 
 COMMAND_SECONDS = 60
@@ -55,6 +56,9 @@ class Shell:
         # With job control, background jobs receive SIGINT as in a terminal.
         status, output = self.run("set -m; ip link set lo up")
         check(status == 0, f"failed to set up loopback: {output}")
+        status, output = self.run(f"[ ! -d {ADMIN_DIRECTORY} ] || "
+                                  f"mount -t tmpfs tmpfs {ADMIN_DIRECTORY}")
+        check(status == 0, f"failed to hide the installed server: {output}")
 
     def close(self):
         self.process.kill()

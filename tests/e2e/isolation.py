@@ -10,6 +10,18 @@ from node import LIBC, Skipped
 
 CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
 SIOCSIFFLAGS, IFF_UP = 0x8914, 1
+CLONE_NEWNS, MS_REC, MS_PRIVATE = 0x20000, 0x4000, 0x40000
+ADMIN_DIRECTORY = "/var/lib/praetor/cluster"
+
+
+def hide_installed_server():
+    """The CLI uses its Unix socket by default."""
+    path = ADMIN_DIRECTORY.encode()
+    if os.path.isdir(path) and (
+            LIBC.unshare(CLONE_NEWNS)
+            or LIBC.mount(None, b"/", None, MS_REC | MS_PRIVATE, None)
+            or LIBC.mount(b"tmpfs", path, b"tmpfs", 0, None)):
+        raise Skipped(f"this user cannot hide {ADMIN_DIRECTORY}")
 
 
 @functools.cache
@@ -23,6 +35,7 @@ def isolate_network():
                            ("gid_map", f"{group} {group} 1")):
             with open(f"/proc/self/{name}", "w") as file:
                 file.write(text)
+    hide_installed_server()
     with socket.socket() as control:
         fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo",
                                                        IFF_UP))
