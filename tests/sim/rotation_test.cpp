@@ -268,4 +268,13 @@ TEST_CASE_FIXTURE(rotating_cluster,
   CHECK(!revoke(2));
 }
 
+TEST_CASE_FIXTURE(rotating_cluster,
+                  "a leader that has heard from no voter revokes none") {
+  hosts[3].is_in_raft = hosts[4].is_in_raft = false;
+  hosts[1].is_up = hosts[2].is_up = false;
+  CHECK(!revoke(2));
+  hosts[1].is_up = true;
+  CHECK(revoke(2));
+}
+
 } // namespace rotation_test

@@ -55,13 +55,19 @@ status check_quorum_without(const host_record& host,
                             const rotation_progress& progress,
                             const rotation_survey& survey) {
   const auto* leaving = raft_server_of(host, survey);
-  if (leaving == nullptr || !leaving->is_voter || !leaving->is_healthy)
+  if (leaving == nullptr || !leaving->is_voter)
     return {};
+  // To a new leader, even the server that elected it is unhealthy at first.
   // Failed voters count until they are removed, even if they are being revoked.
   int healthy = 0;
   int failed = 0;
   for (const auto& server : survey.servers) {
-    healthy += server.is_healthy && stays_voter(server, progress) ? 1 : 0;
+    if (&server == leaving)
+      continue;
+    // Other revocations may be waiting for the removal of a failed server.
+    const bool votes =
+        leaving->is_healthy ? stays_voter(server, progress) : server.is_voter;
+    healthy += server.is_healthy && votes ? 1 : 0;
     failed += server.is_voter && !server.is_healthy ? 1 : 0;
   }
   if (healthy > failed)
