@@ -27,7 +27,7 @@ result<storage::host_ptr> authenticate_host(const storage::state& current,
   if (host->revoked_at != 0)
     return fail(errc::denied,
                 std::string("this host was revoked") +
-                    (host->is_replaced ? " when another took its name" : "") +
+                    (host->is_replaced ? " while it was absent" : "") +
                     "; to enroll it again, empty its data directory and use a "
                     "new join token");
   return host;

@@ -1,8 +1,10 @@
 #include "storage/state/enrollment/table.hpp"
 
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/enrollment/rotation.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
 
+#include <algorithm>
 #include <tuple>
 
 namespace praetor::storage {
@@ -96,8 +98,13 @@ struct enrollment_changer {
     auto host = find_host(*before, change.id);
     if (!host)
       return fail(errc::not_found, "no enrolled host has this ID");
+    // Only `revoke -absent` bypasses this list. It frees the name, as a
+    // replacement does.
+    auto by_name = model::rotation_of(*table.trust).revoking;
     if (host->revoked_at == 0)
-      revoke(*host, change.now, false);
+      revoke(*host, change.now,
+             host->role == model::host_role::client &&
+                 std::ranges::count(by_name, host->id) == 0);
     return {};
   }
 
@@ -217,7 +224,7 @@ status check_enrollment(const state& from, const model::host_record& host) {
   if (auto ok = check_host_record(host); !ok)
     return ok;
   auto holder = find_host_by_name(from, host.node);
-  if (holder && holder->revoked_at >= token->created_at)
+  if (holder && !holder->is_replaced && holder->revoked_at >= token->created_at)
     return fail(errc::denied, "host \"" + host.node +
                                   "\" was revoked after this join token was "
                                   "created; it needs a newer token");

@@ -7,6 +7,7 @@
 #include "actors/transport/link_tls.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/host_certificates.hpp"
+#include "protocol/model/enrollment/rotation.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
 #include "tests/support/actor_world.hpp"
@@ -179,6 +180,8 @@ TEST_CASE_FIXTURE(enrolled_cluster,
   auto added = host("added");
   REQUIRE(enroll(gone).empty());
   const auto backup = state;
+  trust = *model::request_revocation(trust, {}, gone);
+  REQUIRE(apply(model::trust_update{trust}).empty());
   REQUIRE(apply(model::host_revoke{gone.id, 2}).empty());
   CHECK(says(enroll(host("gone"), gone.id), "newer token"));
   REQUIRE(enroll(added).empty());
@@ -289,6 +292,14 @@ TEST_CASE_FIXTURE(enrolled_cluster,
     CHECK(is_limited("secret") == (i == joins_per_second));
   world.pass(1s);
   CHECK(!is_limited("other"));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "revoking an absent host frees its name") {
+  auto gone = host("web");
+  REQUIRE(enroll(gone).empty());
+  REQUIRE(apply(model::host_revoke{gone.id, 2}).empty());
+  CHECK(!has_tokens(gone));
+  CHECK(enroll(host("web"), gone.id).empty());
 }
 
 } // namespace praetor::actors::enrollment_test
