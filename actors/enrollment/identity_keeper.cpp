@@ -6,9 +6,11 @@
 #include "actors/config/identity_files.hpp"
 #include "actors/config/identity_settings.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/enrollment/anonymous_retry.hpp"
 #include "actors/enrollment/renewal.hpp"
 #include "actors/gossip/auto_join.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/runtime/caf/error_text.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/pki/agent_certificates.hpp"
@@ -40,6 +42,7 @@ struct identity_keeper_state : identity_keeper_parts {
   std::string server;
   std::vector<std::string> untried;
   int rounds = 0; // through all servers, since the last success
+  std::set<std::string> responders; // see `retries_anonymously`
   std::string last_error;
   bool is_rejected = false;  // `last_error` is the reason
   std::uint64_t ticket = 0;  // of the current request or pause
@@ -108,7 +111,8 @@ void rejoin_servers(identity_keeper_ptr self) {
 // Servers are taken from the back: this agent, then those that are alive.
 void begin_server_round(identity_keeper_ptr self) {
   auto& state = self->state;
-  ++state.rounds;
+  if (++state.rounds % 2 == 1)
+    state.responders.clear();
   auto prefer = [&](std::vector<std::string> addresses) {
     for (; !addresses.empty(); addresses.pop_back()) {
       std::swap(addresses.back(),
@@ -270,13 +274,10 @@ status accept_identity(identity_keeper_state& state, const remote_reply& reply,
   return install_identity(state);
 }
 
-// Servers may reject the certificate, so every second round presents none.
-enrollment_actor reach_enrollment(const identity_keeper_state& state) {
+enrollment_actor reach_enrollment(const identity_keeper_state& state,
+                                  bool is_anonymous) {
   if (state.server.empty())
     return state.own_server;
-  const bool is_anonymous = (state.rounds > 0 && state.rounds % 2 == 0) ||
-                            time_until_renewal(state.identity, wall_now()) <=
-                                -state.identity.trust.certificate_ttl / 2;
   return caf::actor_cast<enrollment_actor>(state.carrier->reach(
       (is_anonymous ? io::anonymous_prefix : "") + state.server,
       enrollment_server_name,
@@ -286,7 +287,11 @@ enrollment_actor reach_enrollment(const identity_keeper_state& state) {
 status refresh_identity(identity_keeper_ptr self) {
   constexpr span response_time_max = std::chrono::seconds(15);
   auto& state = self->state;
-  auto server = reach_enrollment(state);
+  const bool is_anonymous =
+      retries_anonymously(state.rounds, state.server, state.responders) ||
+      time_until_renewal(state.identity, wall_now()) <=
+          -state.identity.trust.certificate_ttl / 2;
+  auto server = reach_enrollment(state, is_anonymous);
   if (!server)
     return fail(errc::unavailable, "no server is known; set retry_join");
   auto query = make_host_request(*state.config, state.credential);
@@ -307,20 +312,22 @@ status refresh_identity(identity_keeper_ptr self) {
   message.body = encode_host_request(query);
   schedule_refresh(self, query.wait + response_time_max);
   state.pending = state.ticket;
-  auto on_reply = [self, key,
+  auto on_reply = [self, key, is_anonymous,
                    ticket = state.ticket](const remote_reply& reply) {
     if (ticket != self->state.ticket)
       return;
+    if (!is_anonymous && !self->state.server.empty())
+      self->state.responders.insert(self->state.server);
     if (auto ok = accept_identity(self->state, reply, key); !ok)
       fail_refresh(self, ok.failure());
     else
       install_gossip_keys(self, 0, reply.status == outdated_identity_status);
   };
   request(self, server, at::call::value, std::move(message))
-      .then(on_reply, [self, on_reply](caf::error& cause) {
-        remote_reply reply;
-        reply.failure = fail(errc::unavailable, self->system().render(cause));
-        on_reply(reply);
+      .then(on_reply, [self, ticket = state.ticket](caf::error& cause) {
+        if (ticket == self->state.ticket)
+          fail_refresh(self, fail(errc::unavailable,
+                                  request_error_text(self->system(), cause)));
       });
   return {};
 }
