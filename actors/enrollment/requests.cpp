@@ -2,6 +2,7 @@
 
 #include "actors/base/random.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/config/adoption_check.hpp"
 #include "actors/enrollment/adoption.hpp"
 #include "actors/enrollment/api_records.hpp"
 #include "actors/enrollment/secrets.hpp"
@@ -89,6 +90,11 @@ status adopt_cluster(const open_request& to, const serving_parts& with,
     to.answer(http::empty_reply(200));
     return {};
   }
+  if (with.readers->source().gossip.datacenters()->size() > 1)
+    return fail(
+        errc::conflict,
+        "a cluster that is federated over the WAN cannot use enrollment, "
+        "because other datacenters would not receive new keys");
   if (!with.adoption)
     return fail(errc::conflict, "this server has no TLS certificate");
   if (auto ok = check_adoption(*with.adoption->config->load(), wanted->ca); !ok)

@@ -1,6 +1,7 @@
 // Wires the enrollment of `praetor cluster` into a node.
 
 #include "actors/base/wall_clock.hpp"
+#include "actors/config/adoption_check.hpp"
 #include "actors/config/identity_files.hpp"
 #include "actors/config/identity_settings.hpp"
 #include "actors/enrollment/adoption.hpp"

@@ -1,9 +1,11 @@
 #include "actors/agent/membership/keyring.hpp"
 
+#include "actors/config/adoption_check.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "http/records/agent/keyring.hpp"
 #include "http/routes/keyring.hpp"
 #include "protocol/gossip/keyring.hpp"
+#include "storage/state/enrollment/table.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -142,6 +144,15 @@ void run_on_server(caf::scheduled_actor* self, const agent_context& context,
           });
 }
 
+// The backup of another cluster does not enroll the one that restores it.
+bool has_managed_gossip_keys(const agent_context& context) {
+  auto table = context.published->state.newest().shared()->enrollment;
+  const auto& config = context.config();
+  return table && (config.tls.enrollment.is_applied ||
+                   check_adoption(config, table->trust->authorities.front())
+                       .has_value());
+}
+
 } // namespace
 
 void run_keyring_operation(caf::scheduled_actor* self,
@@ -152,7 +163,7 @@ void run_keyring_operation(caf::scheduled_actor* self,
   if (!config.server)
     return run_on_server(self, context, call, respond, rng);
   if (call.request.verb != keyring_verb::list &&
-      context.published->state.newest().shared()->enrollment)
+      has_managed_gossip_keys(context))
     return respond(http::error_reply(409, gossip::managed_keys_text));
   auto operation = std::make_shared<keyring_operation>();
   operation->results.datacenter = config.datacenter;

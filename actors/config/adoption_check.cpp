@@ -1,4 +1,4 @@
-#include "actors/enrollment/adoption.hpp"
+#include "actors/config/adoption_check.hpp"
 
 #include "actors/config/tls_files.hpp"
 #include "http/pki/host_certificates.hpp"
