@@ -1,6 +1,7 @@
 #include "actors/acl/tokens_file.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/config/identity_files.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
 #include "http/options.hpp"
@@ -100,7 +101,13 @@ status save_tokens(const std::string& directory, const own_tokens& all) {
 } // namespace
 
 own_tokens first_tokens(const agent_config& config) {
-  return with_persisted_tokens(configured_tokens(config.acl), config);
+  auto tokens = with_persisted_tokens(configured_tokens(config.acl), config);
+  // Like a configured default token, a persisted one applies to DNS.
+  if (config.tls.enrollment.is_applied && !tokens.user.empty())
+    if (auto identity = load_host_identity(config.data_dir);
+        identity && tokens.dns == identity->host.dns_token.secret)
+      tokens.dns.clear();
+  return tokens;
 }
 
 status persist_token(const agent_config& config, std::string own_tokens::*slot,

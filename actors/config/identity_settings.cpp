@@ -55,6 +55,10 @@ status finish_enrolled_config(agent_config& config,
         std::string("data_dir is enrolled as the ") + to_text(host.role) +
         " \"" + host.node + "\" in datacenter \"" + host.datacenter +
         "\", which server, node_name and datacenter cannot change");
+  // DNS falls back to the default token, which may be meant to restrict it.
+  if (!config.acl.default_token.empty() &&
+      config.acl.dns_token == host.dns_token.secret)
+    config.acl.dns_token.clear();
   auto& tls = config.tls;
   if (!tls.rpc.verify_incoming || !tls.verify_server_hostname ||
       !config.acl.enabled)
