@@ -3,6 +3,7 @@
 #include "actors/base/log.hpp"
 #include "actors/config/identity_files.hpp"
 #include "actors/config/template.hpp"
+#include "actors/net/sockets.hpp"
 #include "actors/node/enroll.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
@@ -94,6 +95,11 @@ status check_setup_config(const http::cli::host_setup& setup,
                          ? "the agent is configured as a server (-server), but "
                            "the join token is for a client"
                          : "a server cannot have the setting server = false");
+  // The agent would find this only after the join token has been used.
+  auto probe = io::bind_udp(config.addresses.bind, 0);
+  if (!probe)
+    return named("bind_addr (-bind)", probe.failure());
+  ::close(*probe);
   if (data == host_data::member || data == host_data::enrolled)
     return check_runnable(config);
   if (setup.is_init &&
@@ -115,7 +121,9 @@ status enroll_data_dir(const http::cli::host_setup& setup,
   if (!data)
     return data.failure();
   if (*data == host_data::enrolled)
-    return {};
+    return !setup.is_init && setup.token
+               ? obtain_identity(setup, config, events)
+               : status();
   const auto& directory = config.data_dir;
   if (*data != host_data::member)
     restrict_data_dir(directory);

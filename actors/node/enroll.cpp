@@ -13,6 +13,7 @@
 #include "actors/node/auto_config_client.hpp"
 #include "actors/node/identity.hpp"
 #include "actors/offline/consul_folder.hpp"
+#include "actors/runtime/caf/error_text.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "http/cloud/throttle.hpp"
 #include "http/pki/agent_certificates.hpp"
@@ -23,6 +24,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/scoped_actor.hpp>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace praetor::actors {
@@ -94,18 +96,20 @@ struct join_attempts {
   caf::actor_system* system = nullptr;
   io::carrier* carrier = nullptr;
   http::cloud::lookup_throttle throttle;
+  span call_timeout = std::chrono::seconds(30);
+  bool rejects_foreign = true;
 
   // A failure of the connection is `errc::io`.
   identity_result call(const std::string& address) const {
-    constexpr span timeout = std::chrono::seconds(30);
     remote_reply reply;
     const caf::scoped_actor self(*system);
     self->request(carrier->reach(address, enrollment_server_name,
                                  io::priority::control),
-                  timeout, at::call::value, request)
+                  call_timeout, at::call::value, request)
         .receive([&](const remote_reply& received) { reply = received; },
                  [&](const caf::error& cause) {
-                   reply.failure = fail(errc::io, system->render(cause));
+                   reply.failure =
+                       fail(errc::io, request_error_text(*system, cause));
                  });
     if (reply.failure.code != errc::ok)
       return reply.failure;
@@ -140,7 +144,7 @@ struct join_attempts {
       if (auto ok = pause({}); !ok)
         return ok.failure();
     }
-    if (foreign.empty() || failure.code != errc::io)
+    if (!rejects_foreign || foreign.empty() || failure.code != errc::io)
       return failure;
     return fail(
         errc::denied,
@@ -169,7 +173,56 @@ struct join_attempts {
   }
 };
 
-identity_result request_identity(agent_config config,
+identity_result
+call_token_servers(agent_config config, const model::join_token& token,
+                   agent_events& events, const model::host_request& request,
+                   const std::function<identity_result(join_attempts&)>& run) {
+  auto tls = std::make_shared<io::link_tls>(config.domain);
+  if (auto ok = tls->trust_only(token.ca_pin, config.tls.rpc); !ok)
+    return ok.failure();
+  join_attempts attempts;
+  attempts.addresses = token.addresses;
+  std::ranges::copy(configured_servers(config),
+                    std::back_inserter(attempts.addresses));
+  attempts.default_port = config.ports.server;
+  attempts.request.body = encode_host_request(request);
+  attempts.events = &events;
+  config.server = false; // the carrier must not listen
+  identity_result identity(std::in_place);
+  auto ok = with_early_carrier(config, tls, [&](auto& system, auto& carrier) {
+    attempts.system = &system;
+    attempts.carrier = &carrier;
+    identity = run(attempts);
+  });
+  if (!ok)
+    return ok.failure();
+  return identity;
+}
+
+// A new token suggests that the operator expects a new enrollment. The host
+// must still start while the servers are down.
+status check_not_revoked(const agent_config& config,
+                         const model::join_token& token, agent_events& events,
+                         const model::host_identity& identity) {
+  auto credential = load_host_credential(config.data_dir);
+  // The holder of a retired CA must not get the credential.
+  if (!credential ||
+      http::join_token_id(token.secret) == identity.host.join_token_id ||
+      std::ranges::count(identity.trust.authorities, token.ca_pin,
+                         &model::agent_ca::pin) == 0)
+    return {};
+  auto reply = call_token_servers(
+      config, token, events, make_host_request(config, *credential),
+      [](join_attempts& attempts) {
+        attempts.call_timeout = std::chrono::seconds(3);
+        attempts.rejects_foreign = false;
+        return attempts.try_each_server();
+      });
+  return reply || !is_join_rejection(reply.failure()) ? status()
+                                                      : reply.failure();
+}
+
+identity_result request_identity(const agent_config& config,
                                  const model::join_token& token,
                                  agent_events& events, span timeout,
                                  model::host_request request) {
@@ -186,25 +239,9 @@ identity_result request_identity(agent_config config,
   request.agent_token = agent_secret(first_tokens(config));
   if (config.datacenter != agent_config().datacenter)
     request.datacenter = config.datacenter;
-  auto tls = std::make_shared<io::link_tls>(config.domain);
-  if (auto ok = tls->trust_only(token.ca_pin, config.tls.rpc); !ok)
-    return ok.failure();
-  join_attempts attempts;
-  attempts.addresses = token.addresses;
-  std::ranges::copy(configured_servers(config),
-                    std::back_inserter(attempts.addresses));
-  attempts.default_port = config.ports.server;
-  attempts.request.body = encode_host_request(request);
-  attempts.events = &events;
-  config.server = false; // the carrier must not listen
-  identity_result identity(std::in_place);
-  auto ok = with_early_carrier(config, tls, [&](auto& system, auto& carrier) {
-    attempts.system = &system;
-    attempts.carrier = &carrier;
-    identity = attempts.retry(timeout);
-  });
-  if (!ok)
-    return ok.failure();
+  auto identity = call_token_servers(
+      config, token, events, request,
+      [&](join_attempts& attempts) { return attempts.retry(timeout); });
   if (identity) {
     identity->key = csr->key;
     identity->token_addresses = token.addresses;
@@ -228,6 +265,8 @@ status init_cluster(const agent_config& config, span certificate_ttl) {
 
 status join_cluster(const agent_config& config, const model::join_token& token,
                     agent_events& events, span timeout) {
+  if (auto identity = load_host_identity(config.data_dir))
+    return check_not_revoked(config, token, events, *identity);
   if (config.server && token.role == model::host_role::client)
     return fail(errc::denied, "a client token cannot enroll a server; create a "
                               "token with -role=server");
