@@ -284,9 +284,10 @@ caf::actor link::reach(const std::string& address, caf::atom_value name,
     auto to = std::make_shared<channel>(core_, address, by);
     if (core.now == link_core::phase::ended ||
         core.peers.size() >= core.settings.limits.peers_max) {
-      log::warn("agent.link: failed to connect: address={} error=\"the limit "
-                "of {} peers is reached\"",
-                address, core.peers.size());
+      if (core.now != link_core::phase::ended)
+        log::warn("agent.link: failed to connect: address={} error=\"the limit "
+                  "of {} peers is reached\"",
+                  address, core.peers.size());
       to->end();
       return caf::actor_cast<caf::actor>(
           make_remote_ref(core.system, std::move(to), name));
