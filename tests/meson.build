@@ -204,6 +204,7 @@ e2e_extended = e2e_sanitized + [
   'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
   'reverse_proxy_test',
   # Several clusters.
+  'enrollment_mistakes_test',
   'enrollment_test',
   'migration_bridge_test', 'restore_findings_test',
   'doctor_faults_test', 'false_success_test',
