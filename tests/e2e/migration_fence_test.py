@@ -194,5 +194,18 @@ def lost_consul(binary, home):
     equal(value_of(server, "setting"), "value")
 
 
+@test("a rollback names every kind of record that the cut-over named")
+def unsupported_record(binary, home):
+    sides = Migration(binary, home, acls=False).start()
+    config = {"leaf": 1}
+    for _ in range(70):
+        config = {"nested": config}
+    write(sides.consul, "/v1/config", {
+        "Kind": "proxy-defaults", "Name": "global", "Config": config})
+    for step in "cutover", "rollback":
+        contains(refusal(sides, step), "proxy-defaults")
+        contains(sides.migrate(step, "-force").ok().out, ".snap")
+
+
 if __name__ == "__main__":
     main()

@@ -130,16 +130,6 @@ bool was_exported(const model::migration& record, const std::string& json) {
          std::ranges::count(*record.own_acls, blake2b_256(json)) > 0;
 }
 
-// The restore also erases the records that a forced cut-over did not copy.
-std::vector<std::string> uncopied_records(const consul_replica& replica) {
-  auto labels = replica.unsupported();
-  std::erase_if(labels, [](const std::string& label) {
-    return label.find(": skipped: ") == std::string::npos ||
-           label.starts_with("config entry");
-  });
-  return labels;
-}
-
 // Reports all risks together, because one flag accepts them all.
 status check_rollback(const mover_round& round, const consul_replica& replica,
                       const storage::consul_state& consul) {
@@ -153,9 +143,11 @@ status check_rollback(const mover_round& round, const consul_replica& replica,
   if (!risks.empty())
     risks += "; a rollback would overwrite these changes. Stop those clients "
              "first. ";
-  if (auto uncopied = uncopied_records(replica); !uncopied.empty())
-    risks += "A rollback would erase records that praetor lacks: " +
-             abridged_names(uncopied) + ". ";
+  // Only a forced cut-over or a direct write leaves such records.
+  if (!replica.unsupported().empty())
+    risks +=
+        "A rollback may erase or change records that praetor cannot store: " +
+        abridged_names(replica.unsupported()) + ". ";
   if (record.pending_restore > consul.rollback_marker)
     risks += "The restore of an interrupted rollback may still reach Consul, "
              "and would erase later writes. Try again in a minute. If this "
@@ -205,7 +197,7 @@ status prepare_rollback(mover_round& round, const consul_replica& replica,
   auto allowed = check_rollback(round, replica, consul);
   if (allowed && round.record().force) {
     auto overwritten = list_direct_writes(round, consul);
-    std::ranges::copy(uncopied_records(replica),
+    std::ranges::copy(replica.unsupported(),
                       std::back_inserter(overwritten.other_labels));
     allowed =
         rescue_and_warn(round, "rollback", "The rollback overwrites Consul's ",
