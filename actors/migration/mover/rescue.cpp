@@ -159,6 +159,12 @@ std::vector<std::string> lost_data::labels() const {
 lost_data application_data(const storage::state& state) {
   storage::state none;
   none.acl = state.acl;
+  auto drop = [&](const std::string&, const auto& record) {
+    none.acl.drop(*record);
+    return true;
+  };
+  state.acl.binding_rules().each("", drop);
+  state.acl.auth_methods().each("", drop);
   lost_data data{key_difference(none, state).records, {}};
   std::ranges::move(configuration_difference(none, state).records,
                     std::back_inserter(data.records));

@@ -16,7 +16,8 @@ struct lost_data {
   std::vector<std::string> labels() const;
 };
 
-/// The keys, sessions, prepared queries, config entries and intentions.
+/// The keys, sessions, prepared queries, config entries, intentions, auth
+/// methods and binding rules.
 lost_data application_data(const storage::state& state);
 
 enum class rescue_source : std::uint8_t { praetor, consul, last_consul_copy };

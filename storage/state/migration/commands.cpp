@@ -18,6 +18,8 @@ const char* data_at_risk(const state& current) {
     return "sessions";
   if (!current.queries.records().empty())
     return "prepared queries";
+  if (!current.acl.auth_methods().empty())
+    return "auth methods";
   if (!mesh_of(current).entry_records().empty())
     return "config entries";
   return mesh_of(current).intention_records().empty() ? nullptr : "intentions";
