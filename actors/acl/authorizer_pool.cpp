@@ -141,6 +141,8 @@ shared_rules_ptr authorizer_pool::compile(storage::token_rules rules,
   for (const auto& policy : policies)
     for (std::size_t i = 0; i < model::resources; ++i)
       merge(rules.own.plain[i], policy->rules.plain[i]);
+  if (model::has_invalid_block(rules.own))
+    return compile({.own = model::deny_everything()}, allows_by_default);
   return *combine(
       std::move(policies), model::write_acl_rules(rules.own),
       [&] { return std::move(rules.own); }, allows_by_default);

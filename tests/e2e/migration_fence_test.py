@@ -207,5 +207,16 @@ def unsupported_record(binary, home):
         contains(sides.migrate(step, "-force").ok().out, ".snap")
 
 
+@test("an invalid namespace block overrides the token's other policies")
+def invalid_namespace(binary, home):
+    sides = Migration(binary, home)
+    sides.create_token("odd", 'namespace "default" { key "" { policy = 1 } }')
+    plain = sides.create_token("app", APP_RULES)
+    both = new_token(sides.consul, Policies=[{"Name": "app"}, {"Name": "odd"}])
+    sides.start().migrate("cutover", "-force").ok()
+    equal(write_statuses(sides.leader(), plain), {200, 403})
+    equal(write_statuses(sides.leader(), both), {403})
+
+
 if __name__ == "__main__":
     main()

@@ -5,6 +5,9 @@
 namespace praetor::model {
 namespace {
 
+// No rule uses this element of `plain`, and a denial in it survives merging.
+constexpr auto invalid_block_mark = static_cast<std::size_t>(resource::key);
+
 // A label can follow its block's name, or be nested in an object or a list.
 std::vector<hcl_item> items_below_first_key(hcl_item item) {
   if (item.keys.size() > 1) {
@@ -58,6 +61,7 @@ default_tenant_blocks(const std::vector<hcl_item>& policy) {
 void add_restrictions(acl_rules& rules, const result<acl_rules>& block) {
   if (!block) {
     rules = deny_everything();
+    rules.plain[invalid_block_mark] = access::deny;
     return;
   }
   for (std::size_t i = 0; i < resources; ++i)
@@ -67,17 +71,20 @@ void add_restrictions(acl_rules& rules, const result<acl_rules>& block) {
     for (std::size_t i = 0; i < named_resources; ++i)
       for (const auto& [name, level] : block->of_names[i].*kind)
         if (level == access::deny ||
-            level < level_by_prefix(rules.of_names[i].prefixes, name))
-          merge((rules.of_names[i].*kind)[name], level);
+            (level != access::unset &&
+             !(rules.of_names[i].*kind).contains(name) &&
+             level < level_by_prefix(rules.of_names[i].prefixes, name)))
+          (rules.of_names[i].*kind)[name] = access::deny;
     // As text, a rule for intentions exists only within one for the service.
     auto& services = rules.of(resource::service);
     for (const auto& [name, level] : block->of(resource::intention).*kind)
       if ((rules.of(resource::intention).*kind).contains(name))
-        (services.*kind)
-            .try_emplace(name,
-                         std::max(access::deny,
-                                  level_by_prefix(services.prefixes, name)));
+        (services.*kind).try_emplace(name, access::deny);
   }
+}
+
+bool has_invalid_block(const acl_rules& rules) {
+  return rules.plain[invalid_block_mark] == access::deny;
 }
 
 acl_rules deny_everything() {

@@ -13,9 +13,14 @@ namespace praetor::model {
 std::vector<std::vector<hcl_item>>
 default_tenant_blocks(const std::vector<hcl_item>& policy);
 
-/// Adds the block's deny rules, and its rules that narrow a prefix of `rules`.
-/// An invalid block denies everything.
+/// Adds the block's deny rules. Its rules that narrow a prefix of `rules` also
+/// deny, since any other level could override a denial in another policy.
 void add_restrictions(acl_rules& rules, const result<acl_rules>& block);
+
+/// Whether an invalid block was added to these rules, or to any merged into
+/// them. Their token must be denied everything. This is not a parse error,
+/// because log entries with such policies must still apply.
+bool has_invalid_block(const acl_rules& rules);
 
 /// Stands in for rules that cannot be read, which may have contained a denial.
 acl_rules deny_everything();

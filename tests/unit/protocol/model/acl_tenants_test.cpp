@@ -40,15 +40,27 @@ TEST_CASE("a namespace block narrows access, but grants none") {
                     key "b" { policy = "read" }
                     service "s" { policy = "write" intentions = "deny" } })") ==
         parsed(R"(key_prefix "a" { policy = "write" }
-                  key "ab" { policy = "read" }
+                  key "ab" { policy = "deny" }
                   service_prefix "" { policy = "read" }
-                  service "s" { policy = "read" intentions = "deny" })"));
+                  service "s" { policy = "deny" intentions = "deny" })"));
 }
 
 TEST_CASE("an invalid namespace block denies everything") {
   CHECK(
       parsed(R"(acl = "read" namespace "default" { key "" { policy = 1 } })") ==
       deny_everything());
+}
+
+TEST_CASE("a namespace block does not override another policy's denial") {
+  auto rules = parsed(R"(key_prefix "" { policy = "write" }
+      service_prefix "" { policy = "write" }
+      namespace "default" {
+        key "ab" { policy = "read" }
+        service "ab" { policy = "write" intentions = "deny" } })");
+  merge(rules, parsed(R"(key_prefix "a" { policy = "deny" }
+                         service_prefix "a" { policy = "deny" })"));
+  for (auto what : {resource::key, resource::service})
+    CHECK(!authorizer(rules, false).allows(what, "ab", access::read));
 }
 
 } // namespace acl_tenants_test
