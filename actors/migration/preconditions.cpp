@@ -7,6 +7,7 @@
 #include "http/records/migration/consul_catalog.hpp"
 #include "http/records/migration/operator_records.hpp"
 #include "http/records/migration/server_settings.hpp"
+#include "storage/state/migration/commands.hpp"
 #include "storage/state/migration/mirrored_hosts.hpp"
 
 namespace praetor::actors {
@@ -169,7 +170,9 @@ void check_server_settings(caf::scheduled_actor* self,
                            const model::consul_connection& consul,
                            const precondition_handler& done) {
   auto found = std::make_shared<std::map<std::string, bool>>(); // is blocking
-  auto compare = [found, &context](std::string_view body) {
+  auto has_response = std::make_shared<bool>(false);
+  auto compare = [=, &context](std::string_view body) {
+    *has_response = true;
     if (auto same = check_server_identity(*context.config, body); !same)
       found->emplace("Consul has changed: " + same.failure().text, true);
     for (const auto& [text, is_blocking] :
@@ -177,7 +180,14 @@ void check_server_settings(caf::scheduled_actor* self,
       found->emplace(text, is_blocking);
     return status();
   };
-  auto conclude = [found, &context, done](const error& failure) {
+  auto conclude = [=, &context](const error& failure) {
+    if (!*has_response) {
+      std::string text = "failed to read the settings of any Consul server "
+                         "from /v1/agent/self";
+      if (auto record = context.record())
+        text += storage::unreachable_consul_advice(*record);
+      return done(fail(errc::unavailable, text));
+    }
     std::string blockers;
     context.progress->setting_differences.clear();
     for (const auto& [text, is_blocking] : *found) {

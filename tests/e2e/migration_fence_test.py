@@ -182,6 +182,7 @@ def lost_consul(binary, home):
     contains(refusal(sides, "start", "-force", second), "is being migrated")
     contains(refusal(sides, "cutover"), "session_ttl_min")
     other.kill()
+    contains(refusal(sides, "cutover"), "failed to read the settings")
     for step in "cutover", "finish":
         contains(refusal(sides, step), "restore it from a backup")
     output = sides.migrate("finish", "-force").ok()
