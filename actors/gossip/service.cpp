@@ -22,6 +22,7 @@
 
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
+#include <cstdlib>
 
 namespace praetor::actors {
 namespace {
@@ -411,6 +412,11 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   auto& join = config.join;
   parts->wanted.at_start = join_addresses(join.start_join, default_lan_port);
   parts->wanted.addresses = join_addresses(join.retry_join, default_lan_port);
+  // Set by `migrate host`, which leaves Consul's configuration files unchanged.
+  if (const auto* retries = std::getenv("PRAETOR_RETRY_START_JOIN");
+      retries && std::string_view(retries) == "1")
+    for (const auto& address : std::exchange(parts->wanted.at_start, {}))
+      parts->wanted.addresses.push_back(address);
   parts->wanted.retry_max = join.retry_interval;
   parts->wanted.failures_max = join.retry_max;
   parts->wanted.give_up = on_failure;

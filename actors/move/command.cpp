@@ -30,8 +30,6 @@ std::vector<std::string> join_flags(const move_context& host) {
   std::vector<std::string> flags;
   for (const auto& server : host.servers) {
     flags.push_back("-retry-join=" + server.gossip_address);
-    if (!config.join.start_join.empty())
-      flags.push_back("-join=" + server.gossip_address);
     if (config.tls.auto_config.enabled)
       flags.push_back(
           "-hcl=auto_config { server_addresses = [" +

@@ -131,6 +131,8 @@ std::string praetor_drop_in(const unit_properties& consul,
     if (auto value = consul[name]; !value.empty() && value != "~")
       text += unit_line(name, without_shell_escapes(value));
   }
+  // `start_join` names Consul's agents, so it would fail and stop the agent.
+  text += unit_line("Environment", "PRAETOR_RETRY_START_JOIN=1");
   return text;
 }
 

@@ -158,6 +158,7 @@ def check_moves(host):
     migration = host.migration
     application = host.run("systemctl show -P MainPID app").out
     host.move("", 0, "now runs praetor")
+    host.run("! systemctl show -P ExecStart praetor | grep ' -join='").ok()
     equal(healthy_nodes(migration.consul, "web"), ["web1"])
     equal(host.run("systemctl show -P MainPID app").out, application)
     equal(host.run("systemctl is-enabled consul").out, "disabled\n")
