@@ -219,5 +219,19 @@ def invalid_namespace(binary, home):
     equal(write_statuses(sides.leader(), both), {403})
 
 
+@test("the fence holds locks whose keys are not valid in a path")
+def unclean_keys(binary, home):
+    sides = Migration(binary, home, acls=False).start()
+    server = sides.leader()
+    session = write(server, "/v1/session/create")["ID"]
+    for key, step in ("a//old", "cutover"), ("a/../new", "finish"):
+        write(server, "/v1/txn",
+              [{"KV": {"Verb": "lock", "Key": key, "Session": session}}])
+        sides.migrate(step).ok()
+        fence = read(sides.consul, "/v1/session/node/praetor-fence")[0]["ID"]
+        write(sides.consul, "/v1/txn", [
+            {"KV": {"Verb": "check-session", "Key": key, "Session": fence}}])
+
+
 if __name__ == "__main__":
     main()

@@ -27,10 +27,33 @@ bool is_lock_in_use(const storage::kv_table::entry_ptr& entry) {
   return entry && (entry->session || !closed_semaphore(*entry).empty());
 }
 
+result<boost::json::value> single_key_transaction(const mover_round& round,
+                                                  const char* verb,
+                                                  const std::string& key,
+                                                  modify_index index = 0) {
+  boost::json::object step{{"Verb", verb}, {"Key", key}, {"Index", index}};
+  boost::json::array steps;
+  steps.emplace_back(boost::json::object{{"KV", step}});
+  return fence_request(round, "PUT", "/v1/txn", steps);
+}
+
+result<boost::json::value> read_key_in_transaction(const mover_round& round,
+                                                   const std::string& key) {
+  auto read = single_key_transaction(round, "get", key);
+  if (!read) // the transaction fails if the key is absent
+    return read.failure().code == errc::conflict ? boost::json::value() : read;
+  auto results = http::items_of(http::member_of(*read, "Results"));
+  return results.empty() ? boost::json::value()
+                         : http::member_of(results[0], "KV");
+}
+
 // Null if Consul lacks the key.
 result<boost::json::value> read_fenced_key(const mover_round& round,
                                            const std::string& key) {
   auto list = fence_request(round, "GET", "/v1/kv/" + http::encode_path(key));
+  // Consul redirects or rejects some paths, such as those with "//".
+  if (!list && list.failure().code == errc::bad_input)
+    return read_key_in_transaction(round, key);
   if (auto read = unless_absent(list); !read)
     return read.failure();
   if (!list || http::items_of(*list).empty())
@@ -140,11 +163,9 @@ status lock_fence::drop_free_locks(const mover_round& round) {
     auto theirs = local ? boost::json::value() : read_fenced_key(round, key);
     if (theirs && http::text_of(*theirs, "Session") == session_ &&
         http::number_of(*theirs, "LockIndex") > 0)
-      theirs = fence_request(
-          round, "DELETE",
-          "/v1/kv/" + http::encode_path(key) + "?cas=" +
-              std::to_string(http::number_of(*theirs, "ModifyIndex")));
-    if (!theirs)
+      theirs = single_key_transaction(round, "delete-cas", key,
+                                      http::number_of(*theirs, "ModifyIndex"));
+    if (!theirs && theirs.failure().code != errc::conflict)
       return theirs.failure();
     locks_.erase(key);
     pending_.erase(key);
