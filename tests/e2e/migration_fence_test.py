@@ -160,6 +160,8 @@ def without_acls(binary, home):
     consul.kill()
     sides.await_consul(consul.launch())
     equal([acquires(consul, key) for key in ("early", "late")], [False, False])
+    sides.migrate("start", "-force", f"{consul.address}:{HTTP_PORT}").ok()
+    cli(consul, *semaphore).ok()
 
 
 @test("settings must match, and keys can be imported after Consul is lost")

@@ -85,7 +85,7 @@ void mover_core::update_fence(mover_round& round,
 
 // A rollback's restore lifts the fence, but keeps Consul's nodes. A deposed
 // leader or an earlier migration can also have left parts of a fence.
-status mover_core::remove_fence(const mover_round& round) {
+status mover_core::remove_fence(mover_round& round) {
   auto policy = replica_.source().acl.policy_named(model::consul_fence_name);
   if (policy)
     if (auto removed = unless_absent(
@@ -95,6 +95,14 @@ status mover_core::remove_fence(const mover_round& round) {
   auto node = replica_.source().catalog.node(model::consul_fence_name);
   if (!node || node->modified == removed_node_index_)
     return {};
+  // After a rollback, the restore has already replaced the semaphores.
+  if (round.record().epoch == 0) {
+    auto snapshot = replica_.read_snapshot(round);
+    if (!snapshot)
+      return snapshot.failure();
+    if (auto opened = reopen_semaphores(round, snapshot->content.made); !opened)
+      return opened;
+  }
   auto removed = fence_request(round, "PUT", "/v1/catalog/deregister",
                                boost::json::object{{"Node", node->name}});
   if (!removed)

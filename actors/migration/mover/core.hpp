@@ -28,7 +28,7 @@ private:
   status move_home(mover_round& round);
   status guard_consul(mover_round& round, bool may_scan);
   void update_fence(mover_round& round, const result<consul_indexes>& indexes);
-  status remove_fence(const mover_round& round);
+  status remove_fence(mover_round& round);
   status find_direct_writes(mover_round& round, const consul_indexes& indexes);
 
   consul_replica replica_;

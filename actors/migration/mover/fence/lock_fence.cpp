@@ -78,6 +78,26 @@ result<boost::json::value> create_fence_session(mover_round& round) {
 
 } // namespace
 
+status reopen_semaphores(const mover_round& round,
+                         const storage::state& consul) {
+  for (const auto& shard : consul.shards) {
+    status outcome;
+    shard.each_from("", [&](const auto& key, const auto& entry) {
+      if (auto closed = closed_semaphore(*entry);
+          closed.empty() || entry->value != closed)
+        return true;
+      if (auto deleted =
+              single_key_transaction(round, "delete-cas", key, entry->modified);
+          !deleted)
+        outcome = deleted.failure();
+      return static_cast<bool>(outcome);
+    });
+    if (!outcome)
+      return outcome;
+  }
+  return {};
+}
+
 void lock_fence::find_locks(const storage::state& local) {
   auto add = [&](const std::string& key, const auto*, const auto* next) {
     // The contenders of a semaphore each lock a key of their own.

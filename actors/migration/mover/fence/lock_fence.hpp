@@ -36,4 +36,9 @@ private:
   modify_index session_checked_at_ = 0;
 };
 
+/// Deletes the `.lock` keys that a fence has closed. The next contender creates
+/// them again with its limit.
+status reopen_semaphores(const mover_round& round,
+                         const storage::state& consul);
+
 } // namespace praetor::actors
