@@ -5,7 +5,7 @@ mistakes."""
 import shutil
 
 from migrating import CONSUL_TOKEN, SLOW, Migration
-from migration_steps import (cli, read, refusal, saved_file, value_of,
+from migration_steps import (Relay, cli, read, refusal, saved_file, value_of,
                              warnings_of, write)
 from node import HTTP_PORT, check, contains, equal, main, test, until
 
@@ -233,6 +233,18 @@ def unclean_keys(binary, home):
         fence = read(sides.consul, "/v1/session/node/praetor-fence")[0]["ID"]
         write(sides.consul, "/v1/txn", [
             {"KV": {"Verb": "check-session", "Key": key, "Session": fence}}])
+
+
+@test("a damaged snapshot does not replace the saved copy of Consul")
+def damaged_snapshot(binary, home):
+    sides = Migration(binary, home, acls=False)
+    relay = Relay(sides.consul)
+    write(sides.consul, "/v1/kv/saved")
+    until("the migration starts", lambda: sides.migrate(
+        "start", f"127.0.0.1:{relay.server_port}").code == 0, SLOW, 0.2)
+    relay.truncates_snapshots = True
+    write(sides.consul, "/v1/kv/later")
+    contains(sides.migrate("finish", "-force").ok().out, 'key "saved"')
 
 
 if __name__ == "__main__":

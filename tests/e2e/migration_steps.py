@@ -56,6 +56,7 @@ class Relay(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), RelayedRequest)
         self.consul = consul
         self.on_transfer = lambda method: False
+        self.truncates_snapshots = False
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
@@ -73,9 +74,12 @@ class RelayedRequest(http.server.BaseHTTPRequestHandler):
             for name, value in response.headers.items():
                 if name.startswith("X-Consul"):
                     self.send_header(name, value)
-            self.send_header("Content-Length", len(response.body))
+            body = response.body
+            if self.server.truncates_snapshots and "/snapshot" in self.path:
+                body = body[:len(body) // 2]
+            self.send_header("Content-Length", len(body))
             self.end_headers()
-            self.wfile.write(response.body)
+            self.wfile.write(body)
 
     do_GET = do_PUT = relay  # noqa: N815 (names required by the base class)
 

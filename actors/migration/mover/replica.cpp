@@ -136,8 +136,9 @@ result<consul_snapshot> consul_replica::read_snapshot(mover_round& round,
                               .body_chunks = chunks});
   if (!response.is_ok())
     return fail(errc::unavailable, action + ": " + response.error_text());
-  keep_consul_copy(round, response.index, *chunks);
+  auto copy = stage_consul_copy(round, response.index, *chunks);
   auto snapshot = decode_consul_snapshot(*chunks, has_keys);
+  settle_consul_copy(round, copy, static_cast<bool>(snapshot));
   if (!snapshot)
     return named(action, snapshot.failure());
   auto& state = snapshot->content.made;

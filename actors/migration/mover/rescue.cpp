@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t rescue_buffer_bytes = std::size_t{1} << 20;
 constexpr std::size_t record_warnings_max = 8;
+constexpr const char* staged_copy_name = "consul.unverified";
 
 // Appears under its name only when it is complete.
 class rescue_file {
@@ -215,21 +216,42 @@ status rescue_and_warn(mover_round& round, const std::string& step,
   return round.store(record);
 }
 
-void keep_consul_copy(const mover_round& round, modify_index index,
-                      const std::deque<std::string>& archive) {
+std::string stage_consul_copy(const mover_round& round, modify_index index,
+                              const std::deque<std::string>& archive) {
   const auto& directory = round.io().rescue;
   if (!directory.disk || directory.is_temporary ||
       round.local().migration->phase > model::migration_phase::copying)
-    return;
+    return {};
   constexpr std::size_t index_digits = 20;
   auto digits = std::to_string(index);
   digits.insert(0, index_digits - digits.size(), '0');
   auto name = consul_copy_prefix(round) + digits + ".snap";
   // A Consul that has lost its data starts with low indexes again.
-  auto previous = consul_copy_name(round);
-  if (name <= previous)
+  if (name <= consul_copy_name(round))
+    return {};
+  auto saved = save_archive_chunks(directory, staged_copy_name, archive);
+  if (saved)
+    return name;
+  log::warn("agent.migration: failed to stage a snapshot of Consul: {}",
+            saved.failure().text);
+  return {};
+}
+
+void settle_consul_copy(const mover_round& round, const std::string& name,
+                        bool is_valid) {
+  if (name.empty())
     return;
-  if (auto saved = save_archive_chunks(directory, name, archive); !saved)
+  const auto& directory = round.io().rescue;
+  auto staged = directory.path + "/" + staged_copy_name;
+  if (!is_valid) {
+    std::ignore = directory.disk->remove(staged);
+    return;
+  }
+  auto previous = consul_copy_name(round);
+  auto saved = directory.disk->rename(staged, directory.path + "/" + name);
+  if (saved)
+    saved = directory.disk->sync_directory(directory.path);
+  if (!saved)
     log::warn("agent.migration: failed to save a snapshot of Consul: {}",
               saved.failure().text);
   else if (!previous.empty())

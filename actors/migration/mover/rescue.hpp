@@ -34,9 +34,13 @@ status rescue_and_warn(mover_round& round, const std::string& step,
                        rescue_source source);
 
 /// Keeps the snapshot with the highest index, in case Consul is lost before the
-/// cut-over. A failure is only logged.
-void keep_consul_copy(const mover_round& round, modify_index index,
-                      const std::deque<std::string>& archive);
+/// cut-over. Decoding consumes the archive, so it is staged first, and replaces
+/// the previous copy only if it proves valid. Failures are only logged. The
+/// name is empty if nothing was staged.
+std::string stage_consul_copy(const mover_round& round, modify_index index,
+                              const std::deque<std::string>& archive);
+void settle_consul_copy(const mover_round& round, const std::string& name,
+                        bool is_valid);
 /// Fails with `errc::not_found` if this server has no such snapshot.
 result<storage::state> read_consul_copy(const mover_round& round);
 
