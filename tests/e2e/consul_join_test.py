@@ -78,6 +78,14 @@ def awaits_invitation(binary):
                   lambda node=node: node.log().count("will retry") > 3)
 
 
+@test("a moved host keeps running if start_join reaches no agent")
+def retries_start_join(binary):
+    node = Node(binary, f"-join={random_address()}", "-retry-interval=100ms")
+    node.environment["PRAETOR_RETRY_START_JOIN"] = "1"
+    node.start()
+    until("further attempts", lambda: node.log().count("will retry") > 3)
+
+
 @test("a praetor agent with another gossip key is not taken for Consul")
 def other_key(binary):
     node = Node(binary, "-node=plain").start()

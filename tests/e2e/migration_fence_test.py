@@ -3,6 +3,7 @@
 mistakes."""
 
 import shutil
+import subprocess
 
 from migrating import CONSUL_TOKEN, SLOW, Migration
 from migration_steps import (Relay, cli, read, refusal, saved_file, value_of,
@@ -245,6 +246,26 @@ def damaged_snapshot(binary, home):
     relay.truncates_snapshots = True
     write(sides.consul, "/v1/kv/later")
     contains(sides.migrate("finish", "-force").ok().out, 'key "saved"')
+
+
+@test("a start names and saves the auth methods that it replaces")
+def own_auth_method(binary, home):
+    sides = Migration(binary, home).start()
+    sides.migrate("finish").ok()
+    key = subprocess.check_output(
+        ["openssl", "ecparam", "-genkey", "-name", "prime256v1", "-noout"])
+    key = subprocess.check_output(["openssl", "pkey", "-pubout"], input=key)
+    write(sides.leader(), "/v1/acl/auth-method", {
+        "Name": "jobs", "Type": "jwt",
+        "Config": {"JWTValidationPubKeys": [key.decode()]}})
+    rule = write(sides.leader(), "/v1/acl/binding-rule", {
+        "AuthMethod": "jobs", "BindType": "service", "BindName": "job"})["ID"]
+    start = sides.leader(), "migrate", "start"
+    address = f"{sides.consul.address}:{HTTP_PORT}"
+    contains(cli(*start, address).err, "auth methods")
+    output = cli(*start, "-force", address).ok().out
+    for text in '"jobs"', rule, ".snap":
+        contains(output, text)
 
 
 if __name__ == "__main__":

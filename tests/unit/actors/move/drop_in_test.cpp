@@ -20,7 +20,8 @@ SystemCallFilter=~
   for (const std::string line :
        {"User=consul", R"(ExecStart="/p" "-hcl=a=\"$$b%%\"\n")",
         R"(Environment="A=5%% $b \\c")", "EnvironmentFile=-/etc/a",
-        "EnvironmentFile=-/etc/b", "After=certs.service", "SystemCallFilter="})
+        "EnvironmentFile=-/etc/b", "After=certs.service",
+        "SystemCallFilter=", "Environment=PRAETOR_RETRY_START_JOIN=1"})
     CHECK_MESSAGE(text.find("\n" + line + "\n") != std::string::npos, line);
   CHECK(text.find('~') == std::string::npos);
 }
