@@ -210,7 +210,7 @@ e2e_extended = e2e_sanitized + [
   'doctor_faults_test', 'false_success_test',
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
-  'migration_fence_test', 'migration_phases_test',
+  'migration_fence_test', 'migration_mistakes_test', 'migration_phases_test',
   'peering_mesh_test', 'peering_stream_test', 'peering_traffic_test',
   # Packages, containers, namespaces or root.
   'secure_cluster_test',

@@ -102,8 +102,8 @@ bool follows_from_expiry(const model::change& record) {
     const auto* now = record.now<model::kv_entry>();
     if (!now)
       return bool(old->session);
-    return !now->session &&
-           (now->lock_index > 0 || (old && old->value == now->value));
+    return !now->session && old && old->value == now->value &&
+           old->flags == now->flags;
   }
   if (record.after)
     return false;
@@ -111,6 +111,21 @@ bool follows_from_expiry(const model::change& record) {
     return record.old<model::acl_token>()->expires != 0;
   return record.kind == change_kind::query &&
          !record.old<model::prepared_query>()->session.empty();
+}
+
+// The fence holds all locks except the keys of a semaphore's contenders, which
+// end with a session ID. Those expire in Consul after they have changed here.
+bool is_expired_contender(const model::change& record, modify_index equal_at) {
+  if (record.kind != change_kind::key || !record.after)
+    return false;
+  const auto* old = record.old<model::kv_entry>();
+  const auto& now = *record.now<model::kv_entry>();
+  constexpr std::size_t id_length = 36;
+  return !now.session && now.lock_index == 1 && now.created <= equal_at &&
+         (!old || old->modified > equal_at) && now.key.size() >= id_length &&
+         now.key.find_first_not_of("0123456789abcdef-",
+                                   now.key.size() - id_length) ==
+             std::string::npos;
 }
 
 // Without config entries and intentions, which get new indexes in a rollback.
@@ -246,6 +261,7 @@ direct_writes(const state& local, const state& consul, modify_index equal_at) {
   // Consul has a newer version, or lacks a record that is unchanged here.
   for (const auto& record : unexplained_differences(local, consul))
     if ((last_modified(record) > equal_at) == (record.after != nullptr) &&
+        !is_expired_contender(record, equal_at) &&
         !follows_from_fence(record, consul, equal_at))
       records.push_back(record);
   for (const auto& session : consul.catalog.sessions())

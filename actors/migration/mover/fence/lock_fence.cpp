@@ -166,7 +166,7 @@ status lock_fence::hold(const mover_round& round,
   add("lock", session_, value);
   // A direct write must remain recognizable by its lock index of 0.
   if (value != own_value && index > round.local().migration->consul_index &&
-      http::number_of(*theirs, "LockIndex") == 0)
+      holder != session_)
     add("set", "", value);
   auto done = fence_request(round, "PUT", "/v1/txn", steps);
   return done ? status() : named("key " + lock.key, done.failure());

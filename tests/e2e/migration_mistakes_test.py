@@ -1,0 +1,33 @@
+#!/usr/bin/env python3
+"""Mistakes during a migration from a real Consul lose nothing silently."""
+
+from migrating import Migration
+from migration_steps import cli, refusal, saved_file, value_of, write
+from node import contains, equal, main, test
+
+
+@test("a rollback saves values that were written to Consul with a lock")
+def locked_writes(binary, home):
+    sides = Migration(binary, home, acls=False).start()
+    consul, server = sides.consul, sides.leader()
+    keys = ("same", "changed", "fenced", "new")
+    for key in keys[:-1]:
+        write(consul, f"/v1/kv/{key}", "old")
+    sides.migrate("cutover").ok()
+    session = write(consul, "/v1/session/create", {"LockDelay": "0s"})["ID"]
+    for key in keys:
+        write(consul, f"/v1/kv/{key}?acquire={session}", "direct")
+    write(consul, f"/v1/session/destroy/{session}")
+    write(server, "/v1/kv/changed", "local")
+    session = write(server, "/v1/session/create")["ID"]
+    write(server, f"/v1/kv/fenced?acquire={session}", "local")
+    write(server, "/v1/internal/migration/sync-replica")
+    contains(refusal(sides, "rollback"), 'key "same"')
+    output = sides.migrate("rollback", "-force").ok()
+    cli(server, "kv", "import", "@" + saved_file(output, "json")).ok()
+    for key in keys:
+        equal(value_of(consul, key), "direct", key)
+
+
+if __name__ == "__main__":
+    main()
