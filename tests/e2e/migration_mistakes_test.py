@@ -27,6 +27,8 @@ def locked_writes(binary, home):
     cli(server, "kv", "import", "@" + saved_file(output, "json")).ok()
     for key in keys:
         equal(value_of(consul, key), "direct", key)
+    equal("Nothing was rolled back" in output.out, False)
+    contains(sides.migrate("rollback").ok().out, "Nothing was rolled back")
 
 
 if __name__ == "__main__":

@@ -94,6 +94,9 @@ int move_home(call& c, const char* step, const char* goal,
   if (!api)
     return api.exit_code();
   auto report = send_migration_step(*api, step, force);
+  if (report && text_of(*report, "Phase") == "coexisting" &&
+      std::string_view(step) == "rollback")
+    c.say("Nothing was rolled back: Consul is already the home.");
   if (report)
     report = await_stable_phase(*api, *report);
   if (!report)
