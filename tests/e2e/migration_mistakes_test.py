@@ -2,8 +2,8 @@
 """Mistakes during a migration from a real Consul lose nothing silently."""
 
 from migrating import Migration
-from migration_steps import cli, refusal, saved_file, value_of, write
-from node import contains, equal, main, test
+from migration_steps import call, cli, refusal, saved_file, value_of, write
+from node import HTTP_PORT, contains, equal, main, test
 
 
 @test("a rollback saves values that were written to Consul with a lock")
@@ -29,6 +29,21 @@ def locked_writes(binary, home):
         equal(value_of(consul, key), "direct", key)
     equal("Nothing was rolled back" in output.out, False)
     contains(sides.migrate("rollback").ok().out, "Nothing was rolled back")
+
+
+@test("a fenced token can replace the migration's token")
+def new_token(binary, home):
+    sides = Migration(binary, home).start()
+    consul, server = sides.consul, sides.leader()
+    secret = write(consul, "/v1/acl/token",
+                   {"Policies": [{"Name": "global-management"}]})["SecretID"]
+    sides.migrate("cutover").ok()
+    sides.migrate("start", f"-consul-token={secret}",
+                  f"{consul.address}:{HTTP_PORT}").ok()
+    equal(sides.status()["Fence"], "set")
+    equal(call(consul, "PUT", "/v1/kv/a").status, 403)
+    write(server, "/v1/kv/a")
+    sides.migrate("finish").ok()
 
 
 if __name__ == "__main__":

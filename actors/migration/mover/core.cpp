@@ -64,6 +64,14 @@ status mover_core::advance(mover_round& round) {
 
 status mover_core::guard_consul(mover_round& round, bool may_scan) {
   auto indexes = replica_.read_indexes(round);
+  // `migrate start` may have stored a fenced token. It can still write ACLs,
+  // so a new plan exempts it. Any index makes an empty fence plan again.
+  if (!indexes &&
+      indexes.failure().text.find("Permission denied") != std::string::npos) {
+    acl_fence_ = {};
+    if (acl_fence_.update(round, 1))
+      indexes = replica_.read_indexes(round);
+  }
   update_fence(round, indexes);
   if (!indexes)
     return indexes.failure();
