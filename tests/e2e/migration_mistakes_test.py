@@ -44,6 +44,8 @@ def new_token(binary, home):
     equal(call(consul, "PUT", "/v1/kv/a").status, 403)
     write(server, "/v1/kv/a")
     sides.migrate("finish").ok()
+    contains(refusal(sides, "start", f"{consul.address}:{HTTP_PORT}"),
+             "Consul is fenced")
 
 
 if __name__ == "__main__":

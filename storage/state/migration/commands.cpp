@@ -101,11 +101,13 @@ plan_start(const state& current, const model::consul_connection& consul,
            bool force) {
   if (!current.migration && !force)
     if (const auto* kind = data_at_risk(current))
-      return fail(errc::conflict,
-                  std::string("this cluster has ") + kind +
-                      ", which Consul's would replace; start with empty "
-                      "servers, or use -force to save this data to a file and "
-                      "replace it");
+      return fail(
+          errc::conflict,
+          std::string("this cluster has ") + kind +
+              ", which Consul's would replace; start with empty "
+              "servers, or use -force to save this data to a file and "
+              "replace it. If a migration to this cluster has finished, do not "
+              "use -force: Consul is fenced, and its data is outdated");
   auto record = current.migration ? *current.migration : model::migration();
   record.consul = consul;
   return put_migration(record);
