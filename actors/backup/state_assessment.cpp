@@ -7,6 +7,7 @@
 #include "http/records/migration/consul_files.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
+#include "protocol/model/migration/migration.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
@@ -188,6 +189,18 @@ storage::finding_list find_blockers(const storage::state& imported) {
 
 std::vector<std::string> assess_import(const storage::consul_state& imported) {
   auto findings = assess_state(imported.made, true);
+  const std::string fence = model::consul_fence_name;
+  if (imported.made.acl.policy_named(fence))
+    findings.add("ACL policy " + fence,
+                 "a cut-over has fenced this Consul, so even management tokens "
+                 "are denied keys and sessions; after a full restore, run "
+                 "'praetor acl policy delete -name=" +
+                     fence + "'");
+  if (imported.made.catalog.node(fence))
+    findings.add(
+        "node " + fence,
+        "a cut-over has fenced this Consul's locks; after a full restore, "
+        "deregister this node and delete the .lock keys of semaphores");
   findings.add(imported.findings);
   findings.add(imported.skipped_access.findings());
   return findings.lines();

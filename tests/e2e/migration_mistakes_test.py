@@ -46,6 +46,12 @@ def new_token(binary, home):
     sides.migrate("finish").ok()
     contains(refusal(sides, "start", f"{consul.address}:{HTTP_PORT}"),
              "Consul is fenced")
+    archive = str(home / "fenced.snap")
+    cli(consul, "snapshot", "save", archive).ok()
+    output = cli(server, "snapshot", "restore", archive).ok()
+    contains(output.out + output.err, "acl policy delete -name=praetor-fence")
+    cli(server, "acl", "policy", "delete", "-name=praetor-fence").ok()
+    write(server, "/v1/kv/a")
 
 
 if __name__ == "__main__":
