@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Mistakes during a migration from a real Consul lose nothing silently."""
 
-from migrating import Migration
+import shutil
+
+from migrating import SLOW, Migration
 from migration_steps import call, cli, refusal, saved_file, value_of, write
-from node import HTTP_PORT, contains, equal, main, test
+from node import HTTP_PORT, contains, equal, main, test, until
 
 
 @test("a rollback saves values that were written to Consul with a lock")
@@ -52,6 +54,28 @@ def new_token(binary, home):
     contains(output.out + output.err, "acl policy delete -name=praetor-fence")
     cli(server, "acl", "policy", "delete", "-name=praetor-fence").ok()
     write(server, "/v1/kv/a")
+
+
+@test("an empty Consul replaces neither the replica nor the saved snapshot")
+def empty_consul(binary, home):
+    sides = Migration(binary, home, acls=False)
+    consul, server = sides.consul, sides.leader()
+    for _ in range(50):  # more than the index of a new cluster
+        write(consul, "/v1/kv/a", "value")
+    write(consul, "/v1/config", {"Kind": "service-defaults", "Name": "web"})
+    sides.start()
+    consul.kill()
+    shutil.rmtree(consul.data_dir / "raft")
+    sides.await_consul(consul.launch())
+    until("the loss is reported", lambda: "lost its configuration"
+          in sides.status()["Replica"]["Error"], SLOW)
+    for _ in range(100):  # overtakes the index of the saved snapshot
+        write(consul, "/v1/kv/b")
+    output = sides.migrate("finish", "-force").ok()
+    contains(saved_file(output, "snap"), "/consul-")
+    cli(server, "kv", "import", "@" + saved_file(output, "json")).ok()
+    equal(value_of(server, "a"), "value")
+    server.get("/v1/config/service-defaults/web")
 
 
 if __name__ == "__main__":

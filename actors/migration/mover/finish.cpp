@@ -40,6 +40,25 @@ result<std::string> rescue_without_consul(const mover_round& round,
                           data, rescue_source::last_consul_copy);
 }
 
+// Empty unless Consul has lost data of which this server has a snapshot.
+result<std::string> rescue_copy_from_before_loss(const mover_round& round) {
+  if (!round.record().is_consul_home() || !has_copy_from_before_loss(round))
+    return std::string();
+  const std::string text = "Consul has lost data during the migration. ";
+  auto copy = read_consul_copy(round);
+  if (!copy)
+    return text + "Its older snapshot is unreadable: " + copy.failure().text;
+  auto data = application_data(*copy);
+  if (data.is_empty())
+    return text + "The last snapshot that this server read has no keys.";
+  auto saved = rescue(round, "finish-before-loss", data,
+                      rescue_source::last_consul_copy);
+  if (!saved)
+    return saved;
+  return text + "An older snapshot, whose values may be outdated, has " +
+         *saved;
+}
+
 } // namespace
 
 result<std::string> rescue_before_finish(mover_round& round,
@@ -62,10 +81,12 @@ result<std::string> rescue_before_finish(mover_round& round,
                     std::back_inserter(data.other_labels));
   std::ranges::copy(round.io().unmirrored,
                     std::back_inserter(data.other_labels));
-  if (data.is_empty())
-    return std::string();
-  return rescue_at_finish(round, "praetor loses access to ", data,
-                          rescue_source::consul);
+  auto older = rescue_copy_from_before_loss(round);
+  if (!older || data.is_empty())
+    return older;
+  auto saved = rescue_at_finish(round, "praetor loses access to ", data,
+                                rescue_source::consul);
+  return saved && !older->empty() ? *saved + "\n" + *older : saved;
 }
 
 } // namespace praetor::actors

@@ -4,7 +4,11 @@
 #include "actors/migration/mover/acl_reader.hpp"
 #include "actors/migration/mover/rescue.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
+#include "storage/state/history/change_records.hpp"
 #include "storage/state/migration/difference.hpp"
+
+#include <algorithm>
+#include <set>
 
 namespace praetor::actors {
 namespace {
@@ -53,6 +57,30 @@ unsupported_records(const storage::consul_state& consul) {
 std::vector<std::string> own_acl_ids(const storage::state& local) {
   const auto& ids = local.migration->own_acls;
   return ids ? *ids : storage::acl_ids(local.acl);
+}
+
+// A deletion raises the index of its table, and a backup shares records with
+// the replica. Without either, Consul has started again with no data.
+bool has_lost_configuration(const storage::state& local,
+                            const storage::consul_state& consul,
+                            modify_index table_index) {
+  auto versions = [](storage::state state) {
+    state.shards.assign(1, {});
+    state.catalog = {};
+    state.acl = {};
+    std::set<std::pair<modify_index, std::string>> found;
+    for (const auto& record : application_data(state).records)
+      found.emplace(storage::modify_index_of(record.kind, record.after.get()),
+                    storage::record_label(record));
+    return found;
+  };
+  auto copied = versions(local);
+  return local.migration->own_acls && !copied.empty() &&
+         copied.rbegin()->first >
+             std::max(table_index, consul.rollback_marker) &&
+         std::ranges::none_of(versions(consul.made), [&](const auto& version) {
+           return copied.contains(version);
+         });
 }
 
 // Releases each chunk of the archive once it is decoded.
@@ -179,6 +207,11 @@ result<consul_snapshot> consul_replica::reload(mover_round& round,
   auto snapshot = read_snapshot(round, has_keys);
   if (!snapshot)
     return snapshot;
+  if (has_lost_configuration(round.local(), snapshot->content,
+                             indexes->configuration))
+    return fail(errc::conflict,
+                "Consul has lost its configuration, so praetor keeps its "
+                "replica; restore Consul from a backup");
   copied_.reset();
   source_ = snapshot->content.made;
   source_.shards.assign(1, {});
@@ -192,6 +225,11 @@ status consul_replica::update(mover_round& round) {
   auto indexes = read_indexes(round);
   if (!indexes)
     return indexes.failure();
+  // Only a snapshot shows whether Consul was restored or has lost its data.
+  if (copied_ && indexes->acls < copied_->acls) {
+    auto reloaded = reload(round, false);
+    return reloaded ? status() : reloaded.failure();
+  }
   // ACLs go first, so that a slow or failing snapshot delays no revocation.
   auto updated = update_acls(round, indexes->acls);
   if (copied_ && indexes->configuration == copied_->configuration)

@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::size_t rescue_buffer_bytes = std::size_t{1} << 20;
 constexpr std::size_t record_warnings_max = 8;
+// Sorts after every index, so no later snapshot replaces this copy.
+constexpr const char* before_loss_suffix = "before-loss.snap";
 constexpr const char* staged_copy_name = "consul.unverified";
 
 // Appears under its name only when it is complete.
@@ -227,7 +229,12 @@ std::string stage_consul_copy(const mover_round& round, modify_index index,
   digits.insert(0, index_digits - digits.size(), '0');
   auto name = consul_copy_prefix(round) + digits + ".snap";
   // A Consul that has lost its data starts with low indexes again.
-  if (name <= consul_copy_name(round))
+  auto previous = consul_copy_name(round);
+  if (name < previous && !has_copy_from_before_loss(round))
+    std::ignore = directory.disk->rename(
+        directory.path + "/" + previous,
+        directory.path + "/" + consul_copy_prefix(round) + before_loss_suffix);
+  if (name <= previous)
     return {};
   auto saved = save_archive_chunks(directory, staged_copy_name, archive);
   if (saved)
@@ -256,6 +263,10 @@ void settle_consul_copy(const mover_round& round, const std::string& name,
               saved.failure().text);
   else if (!previous.empty())
     std::ignore = directory.disk->remove(directory.path + "/" + previous);
+}
+
+bool has_copy_from_before_loss(const mover_round& round) {
+  return consul_copy_name(round).ends_with(before_loss_suffix);
 }
 
 result<storage::state> read_consul_copy(const mover_round& round) {

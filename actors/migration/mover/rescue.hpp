@@ -41,6 +41,8 @@ std::string stage_consul_copy(const mover_round& round, modify_index index,
                               const std::deque<std::string>& archive);
 void settle_consul_copy(const mover_round& round, const std::string& name,
                         bool is_valid);
+/// Whether Consul's index has ever fallen below that of the copy.
+bool has_copy_from_before_loss(const mover_round& round);
 /// Fails with `errc::not_found` if this server has no such snapshot.
 result<storage::state> read_consul_copy(const mover_round& round);
 
