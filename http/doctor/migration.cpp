@@ -73,8 +73,13 @@ const char* next_migration_step(const json::value& report) {
   for (const auto* copy : {"FromConsul", "Replica"})
     if (!items_of(member_of(member_of(report, copy), "Skipped")).empty())
       return "change or delete the records in Consul that are not copied";
-  if (!items_of(member_of(report, "ConsulHosts")).empty())
-    return "run 'praetor migrate host' on each host that is on Consul";
+  auto hosts = printable_items(report, "ConsulHosts");
+  auto servers = printable_items(report, "ConsulServers");
+  for (const auto& host : hosts)
+    if (std::ranges::count(servers, host) == 0)
+      return "run 'praetor migrate host' on each host that is on Consul";
+  if (!hosts.empty())
+    return "move the services and sessions of Consul's servers to other hosts";
   if (items_of(member_of(report, "MissingHosts")).empty())
     return phase == "cut-over" ? "run 'praetor migrate finish'"
                                : "run 'praetor migrate cutover'";

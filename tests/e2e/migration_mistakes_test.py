@@ -78,5 +78,14 @@ def empty_consul(binary, home):
     server.get("/v1/config/service-defaults/web")
 
 
+@test("the advice fits hosts that cannot simply move")
+def host_advice(binary, home):
+    sides = Migration(binary, home, acls=False)
+    write(sides.consul, "/v1/agent/service/register", {"Name": "web"})
+    output = sides.start().migrate("cutover", "-force").ok()
+    for text in output.out, refusal(sides, "finish"):
+        contains(text, "move the services and sessions")
+
+
 if __name__ == "__main__":
     main()

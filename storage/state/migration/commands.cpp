@@ -64,11 +64,24 @@ status check_abandonment(const model::migration_progress& progress) {
                       "migrate host -back' on each to abandon the migration");
 }
 
+// A server cannot move, and its services may not use Consul at all.
+std::vector<std::string>
+consul_client_hosts(const model::migration_progress& progress) {
+  auto hosts = progress.consul_hosts;
+  for (const auto& server : progress.consul_servers)
+    std::erase(hosts, server);
+  return hosts;
+}
+
 status check_completion(const model::migration_progress& progress) {
-  if (!progress.consul_hosts.empty())
-    return hosts_remain("Consul", progress.consul_hosts,
+  if (auto clients = consul_client_hosts(progress); !clients.empty())
+    return hosts_remain("Consul", clients,
                         "run 'praetor migrate host' on each, or use -force to "
                         "finish without their services");
+  if (!progress.consul_hosts.empty())
+    return hosts_remain("Consul", progress.consul_hosts,
+                        "move the services and sessions of these servers to "
+                        "other hosts, or use -force to finish without them");
   if (!progress.from_consul.skipped.empty())
     return records_remain(progress.from_consul.skipped);
   // After a cut-over, every warning names data that only Consul has.
@@ -119,11 +132,7 @@ plan_cutover(model::migration record, const model::migration_progress& progress,
   if (record.phase == migration_phase::rolling_back)
     return step_in_progress(record);
   if (record.phase == migration_phase::coexisting) {
-    auto hosts = progress.consul_hosts;
-    // A server cannot move, and its services may not use Consul at all.
-    for (const auto& server : progress.consul_servers)
-      std::erase(hosts, server);
-    if (!hosts.empty())
+    if (auto hosts = consul_client_hosts(progress); !hosts.empty())
       return hosts_remain("Consul", hosts);
     if (!force && !progress.consul_hosts.empty())
       return hosts_remain("Consul", progress.consul_hosts,
