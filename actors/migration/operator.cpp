@@ -239,8 +239,11 @@ migration_operator::if_synced(const order_ptr& order,
   return [this, order, then](error failure) {
     if (failure.code == errc::ok)
       return then();
-    if (auto record = context_.record();
-        record && failure.code != errc::no_leader)
+    if (failure.text.find("alive on both sides") != std::string::npos)
+      failure.text += "; stop one of the two agents, or, if one has just "
+                      "stopped, wait until its cluster reports it as failed";
+    else if (auto record = context_.record();
+             record && failure.code != errc::no_leader)
       failure.text += storage::unreachable_consul_advice(*record);
     order->reject(failure);
   };

@@ -85,6 +85,9 @@ def host_advice(binary, home):
     output = sides.start().migrate("cutover", "-force").ok()
     for text in output.out, refusal(sides, "finish"):
         contains(text, "move the services and sessions")
+    sides.launch_host("s0")
+    until("the duplicate is named", lambda: "stop one of the two agents"
+          in refusal(sides, "finish"), SLOW, 0.2)
 
 
 if __name__ == "__main__":
