@@ -137,7 +137,8 @@ status check_rollback(const mover_round& round, const consul_replica& replica,
   if (consul.made.acl.token_of_secret(record.consul.token) &&
       !round.local().acl.token_of_secret(record.consul.token))
     return fail(errc::conflict,
-                "the token given to 'migrate start' has been deleted; create a "
+                "the token given to 'migrate start' has been deleted, or was "
+                "created in Consul after the cut-over; in praetor, create a "
                 "management token with the same secret");
   auto risks = describe_direct_writes(round, consul);
   if (!risks.empty())
