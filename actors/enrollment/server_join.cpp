@@ -47,9 +47,10 @@ private:
   }
 
   void await_current_state(const next_step& next) {
+    auto on_stop = if_stopped(next);
     request(self_, self_->state.cluster, at::read::value, read_mode::lease)
         .then([next](const read_index_reply& reply) { next(reply.failure); },
-              if_stopped(next));
+              on_stop);
   }
 
   void catch_up() { await_current_state(then(&host_join::propose)); }

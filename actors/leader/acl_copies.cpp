@@ -6,6 +6,7 @@
 #include "http/records/acl/decode_acl.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::actors {

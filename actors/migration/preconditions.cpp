@@ -180,7 +180,7 @@ void check_server_settings(caf::scheduled_actor* self,
       found->emplace(text, is_blocking);
     return status();
   };
-  auto conclude = [=, &context](const error& failure) {
+  const precondition_handler conclude = [=, &context](const error& failure) {
     if (!*has_response) {
       std::string text = "failed to read the settings of any Consul server "
                          "from /v1/agent/self";

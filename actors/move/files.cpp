@@ -23,14 +23,15 @@ bool is_numeric_id(const std::string& name) {
 
 status assume_unit_user(const unit_properties& unit) {
   auto name = unit["User"]; // empty: root
-  const auto* user = is_numeric_id(name) ? ::getpwuid(std::atoi(name.c_str()))
-                                         : ::getpwnam(name.c_str());
+  const auto* user = is_numeric_id(name)
+                         ? ::getpwuid(std::strtol(name.c_str(), nullptr, 10))
+                         : ::getpwnam(name.c_str());
   if (user == nullptr)
     return bad_input("the user " + name + " does not exist");
   auto uid = user->pw_uid;
   auto group_id = [fallback = user->pw_gid](const std::string& text) -> gid_t {
     if (!text.empty() && is_numeric_id(text))
-      return std::atoi(text.c_str());
+      return std::strtol(text.c_str(), nullptr, 10);
     const auto* entry = ::getgrnam(text.c_str());
     return entry == nullptr ? fallback : entry->gr_gid;
   };

@@ -162,9 +162,10 @@ list_servers(const agent_files& files, const std::string& gossip_address) {
           gossip::tag_of(member.tags, "dc") == files.config.datacenter)
         servers.push_back(
             {member.name, gossip::to_text(member.at),
-             host_and_port(
-                 member.at.host,
-                 std::atoi(gossip::tag_of(member.tags, "port").c_str()))});
+             host_and_port(member.at.host,
+                           static_cast<int>(std::strtol(
+                               gossip::tag_of(member.tags, "port").c_str(),
+                               nullptr, 10)))});
   if (servers.empty())
     return fail(errc::not_found, gossip_address +
                                      " knows no server of the datacenter " +

@@ -155,7 +155,8 @@ bool host_units::has_failed(host_agent agent) const {
   constexpr int restarts_max = 2;
   return unit && ((*unit)["ActiveState"] == "failed" ||
                   ((*unit)["SubState"] == "auto-restart" &&
-                   std::atoi((*unit)["NRestarts"].c_str()) >= restarts_max));
+                   std::strtol((*unit)["NRestarts"].c_str(), nullptr, 10) >=
+                       restarts_max));
 }
 
 status host_units::save_record() const {

@@ -116,7 +116,7 @@ std::string health_monitor::connection_failure() const {
     for (const auto& [name, server] : *pool)
       if (auto cause = context_->carrier->last_failure(server.rpc);
           !cause.empty())
-        return name + " at " + server.rpc + ": " + cause;
+        return (name + " at " + server.rpc + ": ").append(cause);
   return {};
 }
 

@@ -152,7 +152,7 @@ on_response compare_with(mirror_ptr self, const std::string& path,
                          result<http::node_versions> (*parse)(std::string_view),
                          std::uint64_t tracked_node::*synced,
                          const on_status& done) {
-  auto compare = [=](const result<http::node_versions>& listed) {
+  const std::function compare = [=](const result<http::node_versions>& listed) {
     if (!listed || listed->empty())
       return done(named("failed to read from Consul: " + path,
                         listed ? hidden_catalog() : listed.failure()));

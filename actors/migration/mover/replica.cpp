@@ -257,7 +257,8 @@ status consul_replica::update_acls(mover_round& round, modify_index index) {
   skipped->deny_dependents(source_.acl);
   if (auto stored = store(round, index); !stored)
     return stored;
-  copied_->acls = index;
+  if (copied_)
+    copied_->acls = index;
   acl_retry_ = skipped->findings().empty()
                    ? instant::max()
                    : round.io().now() + skipped_acl_retry_interval;

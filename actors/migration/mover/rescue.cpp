@@ -27,7 +27,7 @@ public:
     auto opened = directory.disk->open(path_ + ".new",
                                        storage::open_mode::create_or_open);
     if (opened)
-      file_ = *std::move(opened);
+      file_ = std::move(*opened);
     if (outcome_)
       outcome_ = file_ ? file_->truncate(0) : opened.failure();
   }

@@ -40,7 +40,7 @@ std::string installed_envoy_version(std::string binary) {
 
 envoy_support envoy_support_of(const std::string& version) {
   auto minor_of = [](const std::string& text) {
-    return std::atoi(text.c_str() + (text.find('.') + 1));
+    return std::strtol(text.c_str() + (text.find('.') + 1), nullptr, 10);
   };
   auto newest = minor_of(xds::envoy_versions[0]);
   auto oldest = minor_of(*std::rbegin(xds::envoy_versions));

@@ -56,12 +56,13 @@ result<boost::json::value> parse_consul_json(std::string_view text) {
     return ordinary;
   std::string pruned;
   const auto* copied = text.data();
-  visit_containers_at(text, consul_response_depth_max,
-                      [&](std::string_view deep) {
-                        pruned.append(copied, deep.data()).append("null");
-                        copied = deep.data() + deep.size();
-                        return true;
-                      });
+  visit_containers_at(
+      text, consul_response_depth_max, [&](std::string_view deep) {
+        pruned.append(copied, static_cast<std::size_t>(deep.data() - copied))
+            .append("null");
+        copied = deep.data() + deep.size();
+        return true;
+      });
   pruned.append(copied, text.data() + text.size());
   boost::json::parse_options options;
   options.max_depth = consul_response_depth_max;

@@ -209,7 +209,8 @@ std::vector<model::health_subject> catalog_summary::subjects() const {
   if (std::ranges::none_of(failing_nodes_, is_critical) &&
       std::ranges::none_of(failing_instances_, is_critical))
     return subjects;
-  auto add = [&](model::health_subject subject, auto& failures, auto key) {
+  auto add = [&](model::health_subject subject, auto& failures,
+                 const auto& key) {
     if (auto found = failures.find(key); found != failures.end()) {
       if (found->second.level == health_level::maintenance)
         return;
