@@ -46,15 +46,17 @@ private:
     };
   }
 
-  void await_current_state(const next_step& next) {
-    auto on_stop = if_stopped(next);
+  void await_current_state(void (host_join::*step)()) {
     request(self_, self_->state.cluster, at::read::value, read_mode::lease)
-        .then([next](const read_index_reply& reply) { next(reply.failure); },
-              on_stop);
+        .then(
+            [join = shared_from_this(), step](const read_index_reply& reply) {
+              join->then(step)(reply.failure);
+            },
+            if_stopped(then(step)));
   }
 
-  void catch_up() { await_current_state(then(&host_join::propose)); }
-  void await_record() { await_current_state(then(&host_join::succeed)); }
+  void catch_up() { await_current_state(&host_join::propose); }
+  void await_record() { await_current_state(&host_join::succeed); }
   void succeed() { conclude({errc::ok, {}}); }
 
   bool may_write_node(const storage::state& current) const {
