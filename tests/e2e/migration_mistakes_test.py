@@ -8,6 +8,12 @@ from migration_steps import call, cli, refusal, saved_file, value_of, write
 from node import HTTP_PORT, contains, equal, main, test, until
 
 
+def wipe_consul(sides):
+    sides.consul.kill()
+    shutil.rmtree(sides.consul.data_dir / "raft")
+    sides.await_consul(sides.consul.launch())
+
+
 @test("a rollback saves values that were written to Consul with a lock")
 def locked_writes(binary, home):
     sides = Migration(binary, home, acls=False).start()
@@ -64,9 +70,7 @@ def empty_consul(binary, home):
         write(consul, "/v1/kv/a", "value")
     write(consul, "/v1/config", {"Kind": "service-defaults", "Name": "web"})
     sides.start()
-    consul.kill()
-    shutil.rmtree(consul.data_dir / "raft")
-    sides.await_consul(consul.launch())
+    wipe_consul(sides)
     until("the loss is reported", lambda: "lost its configuration"
           in sides.status()["Replica"]["Error"], SLOW)
     for _ in range(100):  # overtakes the index of the saved snapshot
@@ -76,6 +80,26 @@ def empty_consul(binary, home):
     cli(server, "kv", "import", "@" + saved_file(output, "json")).ok()
     equal(value_of(server, "a"), "value")
     server.get("/v1/config/service-defaults/web")
+
+
+@test("a new leader keeps the tokens that an empty Consul has lost")
+def empty_consul_with_acls(binary, home):
+    sides = Migration(binary, home)
+    consul, server = sides.consul, sides.leader()
+    for _ in range(50):  # more than the index of a new cluster
+        write(consul, "/v1/kv/a")
+    write(consul, "/v1/config", {"Kind": "service-defaults", "Name": "web"})
+    sides.start()
+    server.kill()
+    wipe_consul(sides)
+    until("the server has restarted", server.launch().is_ready, SLOW)
+    until("the loss is reported", lambda: "lost its configuration"
+          in call(server, "GET", "/v1/operator/migration").text, SLOW)
+    for _ in range(2):
+        call(server, "PUT", "/v1/internal/migration/sync-replica")
+    sides.migrate("finish", "-force").ok()
+    server.get("/v1/acl/token/self",
+               headers={"X-Consul-Token": sides.host_token})
 
 
 @test("the advice fits hosts that cannot simply move")

@@ -83,6 +83,12 @@ bool has_lost_configuration(const storage::state& local,
          });
 }
 
+error lost_configuration_error() {
+  return fail(errc::conflict,
+              "Consul has lost its configuration, so praetor keeps its "
+              "replica; restore Consul from a backup");
+}
+
 // Releases each chunk of the archive once it is decoded.
 result<consul_snapshot> decode_consul_snapshot(std::deque<std::string>& chunks,
                                                bool has_keys) {
@@ -208,10 +214,11 @@ result<consul_snapshot> consul_replica::reload(mover_round& round,
   if (!snapshot)
     return snapshot;
   if (has_lost_configuration(round.local(), snapshot->content,
-                             indexes->configuration))
-    return fail(errc::conflict,
-                "Consul has lost its configuration, so praetor keeps its "
-                "replica; restore Consul from a backup");
+                             indexes->configuration)) {
+    loss_ = data_loss{round.local().migration->created, *indexes};
+    return lost_configuration_error();
+  }
+  loss_.reset();
   copied_.reset();
   source_ = snapshot->content.made;
   source_.shards.assign(1, {});
@@ -225,8 +232,13 @@ status consul_replica::update(mover_round& round) {
   auto indexes = read_indexes(round);
   if (!indexes)
     return indexes.failure();
+  if (loss_ && loss_->migration == round.local().migration->created &&
+      loss_->indexes.acls == indexes->acls &&
+      loss_->indexes.configuration == indexes->configuration)
+    return lost_configuration_error();
   // Only a snapshot shows whether Consul was restored or has lost its data.
-  if (copied_ && indexes->acls < copied_->acls) {
+  if (loss_ || (copied_ && (indexes->acls < copied_->acls ||
+                            indexes->configuration < copied_->configuration))) {
     auto reloaded = reload(round, false);
     return reloaded ? status() : reloaded.failure();
   }

@@ -55,6 +55,12 @@ private:
 
   storage::state source_; // without keys
   std::optional<consul_indexes> copied_;
+  struct data_loss {
+    modify_index migration; // its `created` index
+    consul_indexes indexes;
+  };
+  /// Set while the last snapshot shows that Consul has lost its configuration.
+  std::optional<data_loss> loss_;
   std::vector<std::string> unsupported_;
   std::vector<std::string> unsupported_in_snapshot_; // without ACLs
   /// A skipped record is read again, in case its error was temporary.
