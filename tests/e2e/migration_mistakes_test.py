@@ -102,6 +102,25 @@ def empty_consul_with_acls(binary, home):
                headers={"X-Consul-Token": sides.host_token})
 
 
+@test("the fence covers a policy whose namespace block Consul ignores")
+def namespace_blocks(binary, home):
+    sides = Migration(binary, home)
+    secrets = {level: sides.create_token(level, f"""
+        key_prefix "{level}/" {{ policy = "write" }}
+        namespace "default" {{
+          key_prefix "{level}/" {{ policy = "{level}" }}
+        }}""") for level in ("deny", "invalid")}
+
+    def statuses():
+        return [sides.consul.http("PUT", f"/v1/kv/{level}/a",
+                                  headers={"X-Consul-Token": secret}).status
+                for level, secret in secrets.items()]
+
+    equal(statuses(), [200, 200])
+    sides.start().migrate("cutover", "-force").ok()
+    until("both tokens are fenced", lambda: statuses() == [403, 403], SLOW)
+
+
 @test("the advice fits hosts that cannot simply move")
 def host_advice(binary, home):
     sides = Migration(binary, home, acls=False)

@@ -406,6 +406,15 @@ result<acl_rules> parse_acl_rules(std::string_view text, rule_syntax syntax) {
   return rules;
 }
 
+result<acl_rules> parse_rules_without_tenants(std::string_view text) {
+  if (text.size() > acl_rules_bytes_max)
+    return unreadable("the rules exceed the size limit");
+  auto parsed = parse_hcl(text);
+  if (!parsed)
+    return unreadable(parsed.failure().text);
+  return rule_reader(parsed->items, rule_syntax::current).read();
+}
+
 status check_new_rules(std::string_view text) {
   if (text.size() > acl_rules_bytes_max)
     return {}; // `parse_acl_rules` reports it, as it does syntax errors

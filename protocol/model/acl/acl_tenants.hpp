@@ -9,6 +9,9 @@
 
 namespace praetor::model {
 
+/// The rules as the community edition reads them. Not for authorization.
+result<acl_rules> parse_rules_without_tenants(std::string_view text);
+
 /// The bodies of the blocks that match the default partition and namespace.
 std::vector<std::vector<hcl_item>>
 default_tenant_blocks(const std::vector<hcl_item>& policy);

@@ -1,6 +1,7 @@
 #include "storage/state/migration/fence_plan.hpp"
 
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/migration/migration.hpp"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ constexpr std::array fenced_resources = {model::resource::key,
 // Returns whether the policy may grant a write.
 bool deny_granted_writes(const model::acl_policy& policy,
                          model::acl_rules& denials) {
-  auto rules = model::parse_acl_rules(policy.rules);
+  auto rules = model::parse_rules_without_tenants(policy.rules);
   if (!rules)
     return true;
   bool grants_write = false;
