@@ -121,6 +121,24 @@ def namespace_blocks(binary, home):
     until("both tokens are fenced", lambda: statuses() == [403, 403], SLOW)
 
 
+@test("a cut-over from an empty Consul needs -force, and saves the keys")
+def cutover_after_loss(binary, home):
+    sides = Migration(binary, home, acls=False)
+    server = sides.leader()
+    for _ in range(100):  # more than the index of a new cluster
+        write(sides.consul, "/v1/kv/a", "value")
+    sides.start().migrate("cutover").ok()
+    sides.migrate("rollback").ok()
+    wipe_consul(sides)
+    until("the loss is named", lambda: "Consul has lost data"
+          in refusal(sides, "cutover"), SLOW, 0.2)
+    output = sides.migrate("cutover", "-force").ok()
+    cli(server, "kv", "import", "@" + saved_file(output, "json")).ok()
+    for step in ("rollback", "cutover"):  # the loss no longer counts
+        sides.migrate(step).ok()
+    equal(value_of(server, "a"), "value")
+
+
 @test("the advice fits hosts that cannot simply move")
 def host_advice(binary, home):
     sides = Migration(binary, home, acls=False)

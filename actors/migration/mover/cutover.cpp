@@ -50,6 +50,33 @@ status rescue_ignored_records(mover_round& round,
                          ignored, rescue_source::consul);
 }
 
+// The copy stays on disk, but a later rollback has replaced Consul's state.
+bool has_unrepaired_loss(const mover_round& round,
+                         const storage::consul_state& consul) {
+  if (!has_copy_from_before_loss(round))
+    return false;
+  if (consul.rollback_marker == 0)
+    return true;
+  auto copy = read_consul_copy(round);
+  return !copy || consul.rollback_marker < copy->applied;
+}
+
+// The keys that a rollback left here may be the only ones that remain.
+status guard_against_consul_loss(mover_round& round,
+                                 const storage::consul_state& consul) {
+  if (!has_unrepaired_loss(round, consul))
+    return {};
+  if (!round.record().force)
+    return fail(errc::conflict,
+                "Consul has lost data during the migration; restore it from a "
+                "backup if you have not, then use -force to save praetor's "
+                "data to a file and replace it with Consul's");
+  return rescue_and_warn(
+      round, "cutover-praetor",
+      "Consul has lost data, and its state replaces this cluster's ",
+      application_data(round.local()), rescue_source::praetor);
+}
+
 // If a session that a rollback left here ended, it would release copied locks.
 status remove_stale_sessions(mover_round& round) {
   storage::import_batch batch;
@@ -157,7 +184,9 @@ status run_cutover(mover_round& round, consul_replica& replica) {
   auto snapshot_time = round.io().now() - started_at;
   if (!snapshot)
     return snapshot.failure();
-  prepared = copy_keys(round, replica, snapshot->content.made);
+  prepared = guard_against_consul_loss(round, snapshot->content);
+  if (prepared)
+    prepared = copy_keys(round, replica, snapshot->content.made);
   if (prepared && round.record().force)
     prepared = rescue_ignored_records(round, replica);
   // Changed configuration needs another snapshot, best taken before the pause.
