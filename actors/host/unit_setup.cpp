@@ -169,6 +169,16 @@ int reconfigure_unit(const http::cli::host_setup& setup,
   return code;
 }
 
+// For an enrolled host, `enroll_data_dir` only asks the servers whether it was
+// revoked, so the agent can keep running.
+int check_unit_not_revoked(const http::cli::host_setup& setup,
+                           const unit_plan& plan) {
+  auto code = run_as_unit_user(plan.unit, [&] {
+    return report_setup(setup, enroll_data_dir(setup, plan.config));
+  });
+  return code ? *code : report_setup(setup, code.failure());
+}
+
 status wait_until_joined(const agent_config& config) {
   constexpr span timeout = 1min;
   if (config.server) {
@@ -229,9 +239,12 @@ int set_up_unit(const http::cli::host_setup& setup) {
   auto plan = plan_unit(setup);
   if (!plan)
     return report_setup(setup, plan.failure());
-  if (plan->data != host_data::enrolled || plan->settings != plan->previous)
-    if (const int code = reconfigure_unit(setup, *plan); code != 0)
-      return code;
+  const bool is_unchanged =
+      plan->data == host_data::enrolled && plan->settings == plan->previous;
+  const int code = is_unchanged ? check_unit_not_revoked(setup, *plan)
+                                : reconfigure_unit(setup, *plan);
+  if (code != 0)
+    return code;
   auto started = start_enrolled_unit(setup, *plan);
   if (started)
     return 0;

@@ -163,6 +163,10 @@ def join_under_systemd(machine, role):
     machine.run(f"{token('revoke')} @good && systemctl stop praetor").ok()
     contains(machine.run(join).ok().out, f"is already a {role}")
     machine.run("systemctl is-enabled praetor").ok()
+    if role == "client":
+        machine.run("praetor cluster revoke -data-dir=/root/peer client && "
+                    f"{token('create')} -role=client >good").ok()
+        contains(machine.run(join).err, "this host was revoked")
 
 
 @test("cluster init and cluster join configure and start the unit")
