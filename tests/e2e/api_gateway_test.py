@@ -236,7 +236,7 @@ def rejection(node, server):
     listen(node, 9013, TLS={"Certificates": [
         {"Kind": "file-system-certificate", "Name": "missing"}]})
     until("Envoy's reason", lambda: path in state_of(node, "edge")["Error"])
-    contains(server.cli("doctor").out, path)
+    until("the agent's report", lambda: path in server.cli("doctor").out)
     for flag in "-format=pretty", "-format=json":
         contains(server.cli("connect", "explain", flag, "edge", "a").out, path)
     check(path not in server.cli("connect", "explain", "b", "a").out,

@@ -350,11 +350,11 @@ def long_lists(binary):
                  ID=f"web-{i}")
     tab = see(node, "dc1/services/web", "40 instances")
     contains(tab.text("tbody tr"), "web-7")  # the worst, with the reason
-    contains(tab.text("tbody tr"), "check “probe” is critical")
+    contains(tab.text(".cause"), "check “probe” is critical")
     check(tab.js("return document.documentElement.scrollHeight") < 3000,
           "forty instances are too high")
     tab.click(".expander")
-    tab.until_text("it is critical", "tr.details")
+    tab.until_text("it is critical", "tr.details .output")
     key = "teams/payments/services/billing/production/settings.json"
     node.put(f"/v1/kv/{key}", json.dumps({"a": 1, "b": "here"}, indent=2))
     tab = see(node, "dc1/kv/?find=here", "1 key found")
