@@ -27,6 +27,7 @@ OFFERED = {
     "gateway": ("cluster_client_name", "cluster_client_actor"),
     "signer": ("certificate_signer_name", "certificate_signer_actor"),
     "autoconfig": ("auto_config_server_name", "auto_config_server_actor"),
+    "enrollment": ("enrollment_server_name", "enrollment_actor"),
     "raft": ("raft_name", "raft_peer_actor"),
     "sessions": ("sessions_name", "session_expirer_actor"),
     "joiner": ("bootstrapper_name", "bootstrapper_actor"),
@@ -177,6 +178,14 @@ def enroll(site, token):
     return [atom("join"), *sign(site, token)[0]], shows(b"acl.tokens.agent")
 
 
+def refresh_identity(_site, token):
+    body = b"\1" + bytes(3) + text(token.ljust(36)) + bytes(8)
+    request = record("remote_request", bytes(8), text("guest"), bytes(3),
+                     text(body), bytes(1))
+    return ([atom("call"), request],
+            lambda response: b"no record of this host" not in response)
+
+
 def denied(*values):
     """A message whose response must say that it is denied."""
     is_served = shows(b"Permission denied")
@@ -239,6 +248,8 @@ EXPECTATIONS = {
     "autoconfig": {
         "certificate_request": [(sign, NONE)],
         "join, certificate_request": [(enroll, NONE)]},
+    # Nor can one replace a host's credential.
+    "enrollment": {"call, remote_request": [(refresh_identity, NONE)]},
     "signer": {
         "certificate_request": [(sign, WRITERS)],
         "publish, state_update": LOCAL}}
