@@ -85,6 +85,8 @@ std::string consul_copy_prefix(const mover_round& round) {
 std::string consul_copy_name(const mover_round& round) {
   const auto& directory = round.io().rescue;
   std::string newest;
+  if (!directory.disk)
+    return newest;
   if (auto names = directory.disk->list(directory.path))
     for (const auto& name : *names)
       if (name.starts_with(consul_copy_prefix(round)) &&
