@@ -1,16 +1,14 @@
 #include "actors/enrollment/rotation/driver.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/enrollment/rotation/survey.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "storage/state/enrollment/table.hpp"
 
-#include <openssl/rand.h>
-
 #include <algorithm>
-#include <array>
 
 namespace praetor::actors {
 
@@ -51,16 +49,9 @@ constexpr job_kind rotation_job{
         "once the cause is removed; see rotation.md in the manual.",
     .is_leader_only = true};
 
-std::int64_t rotation_seconds() {
-  return wall_now() / std::nano::den;
-}
-
 result<std::string> make_rotated_gossip_key() {
-  constexpr int key_bytes = 32;
-  std::array<unsigned char, key_bytes> key{};
-  if (RAND_bytes(key.data(), key_bytes) != 1)
-    return fail(errc::io, "failed to generate a gossip key");
-  return std::string(key.begin(), key.end());
+  constexpr std::size_t key_bytes = 32;
+  return make_secret_bytes(key_bytes);
 }
 
 void finish_rotation_step(rotation_driver_ptr self, const error& outcome) {
@@ -108,7 +99,7 @@ plan_rotation_step(const model::cluster_trust& trust,
   }
   auto step = model::next_rotation_step(
       trust, survey,
-      {[] { return http::make_agent_ca(rotation_seconds()); },
+      {[] { return http::make_agent_ca(wall_seconds()); },
        http::activate_agent_ca, make_rotated_gossip_key});
   if (!step || step->action != kind::wait)
     return step;
@@ -183,7 +174,7 @@ void follow_enrollment(rotation_driver_ptr self,
   if (state.is_busy)
     return;
   observe_generation(state, *table.trust, progress);
-  if ((progress.is_done() && rotation_seconds() < state.ca_due_at) ||
+  if ((progress.is_done() && wall_seconds() < state.ca_due_at) ||
       state.time->now() < state.next_survey_at)
     return;
   state.is_busy = true;
