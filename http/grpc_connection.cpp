@@ -96,7 +96,7 @@ struct grpc_connection::hooks {
         frame->headers.cat == NGHTTP2_HCAT_REQUEST)
       events.push_back(it->opening);
     if (frame->hd.flags & NGHTTP2_FLAG_END_STREAM)
-      events.push_back({event::kind::ended, frame->hd.stream_id, {}, {}});
+      events.push_back({event::kind::ended, frame->hd.stream_id, {}, {}, true});
     return 0;
   }
 
@@ -280,6 +280,13 @@ std::size_t grpc_connection::arriving() const {
   for (auto& [id, open] : calls_)
     sum += open->incoming.size();
   return sum;
+}
+
+std::size_t grpc_connection::waiting(call_id id) const {
+  auto found = calls_.find(id);
+  return found == calls_.end()
+             ? 0
+             : found->second->outgoing.size() - found->second->sent;
 }
 
 std::size_t grpc_connection::waiting() const {

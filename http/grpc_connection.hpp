@@ -30,7 +30,9 @@ enum class grpc_code {
   not_found = 5,
   permission_denied = 7,
   resource_exhausted = 8,
+  failed_precondition = 9,
   unimplemented = 12,
+  internal = 13,
   unavailable = 14,
   unauthenticated = 16,
 };
@@ -45,6 +47,8 @@ public:
     call_id call = 0;
     std::string bytes; // opened: the path; message: its content
     std::map<std::string, std::string> metadata; // opened
+    /// ended: the client has no more messages, but still reads the responses.
+    bool is_half_close = false;
   };
 
   grpc_connection();
@@ -66,6 +70,7 @@ public:
   std::string take_output();
   /// Bytes of messages that the client has not made room for.
   std::size_t waiting() const;
+  std::size_t waiting(call_id id) const;
   /// Bytes of messages that have arrived in part.
   std::size_t arriving() const;
 

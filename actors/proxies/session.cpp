@@ -81,7 +81,7 @@ void await_silence(proxy_session_ptr self) {
 // whether that is within the limits.
 bool charge_stranger(proxy_session_ptr self) {
   auto& state = self->state;
-  auto held = state.connection->arriving();
+  auto held = state.connection->arriving() + state.api.held_bytes();
   bool is_admitted = false;
   for (auto& [call, stream] : state.calls) {
     held += stream.named_bytes;
@@ -116,6 +116,7 @@ void close(proxy_session_ptr self) {
   for (auto& [call, one] : state.calls)
     forget(self, call, one);
   state.calls.clear();
+  state.api.cancel_all();
   if (state.stream)
     state.stream->close();
   state.stream = nullptr;
@@ -410,6 +411,8 @@ void on_bytes(proxy_session_ptr self, const received_bytes& given) {
     return close(self);
   }
   for (auto& one : *said) {
+    if (state.api.take(one))
+      continue;
     if (one.what == grpc_connection::event::kind::opened)
       on_opened(self, one);
     else if (one.what == grpc_connection::event::kind::message)
@@ -431,6 +434,8 @@ void adopt(proxy_session_ptr self, const stream_handover& given) {
   auto& state = self->state;
   state.stream = std::move(*given.stream);
   state.connection = std::make_unique<grpc_connection>();
+  state.api = public_calls(self, state.parts->api, *state.connection,
+                           state.stream->peer_address());
   await_silence(self);
   flush(self);
 }
@@ -449,7 +454,13 @@ void on_silence(proxy_session_ptr self) {
   bool asks = std::any_of(calls.begin(), calls.end(),
                           [](auto& one) { return one.second.has_begun; });
   if (!asks)
-    close(self);
+    self->state.api.keeps_open() ? await_silence(self) : close(self);
+}
+
+void on_api_output(proxy_session_ptr self, const grpc_output& output) {
+  self->state.api.deliver(output);
+  charge_stranger(self); // it can only have become less
+  flush(self);
 }
 
 } // namespace
@@ -464,6 +475,7 @@ proxy_session(proxy_session_ptr self,
       [=](at::written) { flush(self); },
       [=](at::closed) { close(self); },
       [=](at::report, const feed_news& news) { on_feed(self, news); },
+      [=](at::report, const grpc_output& out) { on_api_output(self, out); },
       [=](at::tick) { on_check_due(self); },
       [=](at::expire) { on_silence(self); },
       [=](at::stop) { on_shutdown(self); },

@@ -4,6 +4,7 @@
 // itself. For each stream of configuration on it, the session has `proxy_feeds`
 // follow what concerns the client, and sends it what follows from the answers.
 
+#include "actors/grpc/public_calls.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/messages/proxy_board.hpp"
 #include "actors/metrics/recorder.hpp"
@@ -38,6 +39,7 @@ using proxy_session_actor =
                      caf::reacts_to<at::written>, caf::reacts_to<at::closed>,
                      /// A new answer to one of its questions.
                      caf::reacts_to<at::report, feed_news>,
+                     caf::reacts_to<at::report, grpc_output>,
                      /// The tokens of its streams are due to be checked.
                      caf::reacts_to<at::tick>,
                      /// The proxy had time to say what it wants.
@@ -59,6 +61,7 @@ struct proxy_session_parts {
   metrics_recorder metrics;
   std::shared_ptr<stranger_costs> strangers =
       std::make_shared<stranger_costs>();
+  grpc_api_actor api; // of the same loop; null in tests
 };
 
 /// One stream of configuration.
@@ -92,6 +95,7 @@ struct proxy_session_state {
   std::unique_ptr<io::byte_stream> stream;
   std::unique_ptr<http::grpc_connection> connection;
   std::map<std::int32_t, proxy_stream> calls;
+  public_calls api;
   timer_id silence;
   bool awaits_silence = false;
   timer_id next_check;
