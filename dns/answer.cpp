@@ -77,6 +77,22 @@ bool catalogue_view::has_datacenter(std::string_view) const {
   return false;
 }
 
+// Upper case, because names are looked up in lower case.
+constexpr std::pair<std::string_view, bool settings::*> packed_options[] = {
+    {"MULTIPLE TAGS", &settings::multiple_tags},
+    {"WEIGHTED ORDER", &settings::weighted_order}};
+
+void pack_options(settings& rules) {
+  for (auto [key, option] : packed_options)
+    if (rules.*option)
+      rules.service_ttl.emplace(key, span{});
+}
+
+void unpack_options(settings& rules) {
+  for (auto [key, option] : packed_options)
+    rules.*option = rules.service_ttl.contains(key);
+}
+
 std::uint32_t ttl_of_service(const settings& rules, std::string_view name) {
   if (rules.service_ttl.empty())
     return 0;

@@ -52,7 +52,17 @@ struct settings {
   bool translate_wan_addrs = false;
   bool has_recursors = false;
   soa_timers soa;
+  /// The labels before a service's name may be several tags.
+  bool multiple_tags = false;
+  /// Instances come first in A and AAAA answers in proportion to their weights.
+  bool weighted_order = false;
 };
+
+/// Agents send their settings with each query that they forward, in a format
+/// that has no fields for the last two. Those travel as keys of `service_ttl`
+/// that match no service, and which servers without the features ignore.
+void pack_options(settings& rules);
+void unpack_options(settings& rules);
 
 using service_entries = std::vector<model::service_entry>;
 

@@ -24,6 +24,27 @@ bool has_tag(const model::service& service, std::string_view tag) {
   return false;
 }
 
+// Whether `labels` can be split at dots into tags of the service. Tags may
+// contain dots themselves, so every split counts.
+bool has_all_tags(const model::service& service, std::string_view labels) {
+  std::vector<bool> starts(labels.size());
+  starts[0] = true;
+  for (std::size_t start = 0; start < labels.size(); ++start) {
+    if (!starts[start])
+      continue;
+    for (const auto& tag : service.tags) {
+      if (!equals_ignoring_case(tag, labels.substr(start, tag.size())))
+        continue;
+      auto end = start + tag.size();
+      if (end == labels.size())
+        return true;
+      if (labels[end] == '.' && end + 1 < labels.size())
+        starts[end + 1] = true;
+    }
+  }
+  return false;
+}
+
 } // namespace
 
 std::uint32_t lazy_shuffle::number_at(std::size_t position) const {
@@ -53,20 +74,21 @@ std::size_t lazy_shuffle::draw(std::size_t end, prng& chance) {
 }
 
 bool drawer::is_usable(const model::service_entry& entry) const {
-  if (!set_.tag.empty() && !has_tag(*entry.service, set_.tag))
+  if (!set_.tag.empty() && !has_tag(*entry.service, set_.tag) &&
+      !(rules_.multiple_tags && has_all_tags(*entry.service, set_.tag)))
     return false;
   if (set_.filter && !set_.filter->admits(entry))
     return false;
   if (set_.is_prepared)
     return true;
   auto status = std::string_view(model::worst_status(entry.checks));
-  if (only_passing_)
+  if (rules_.only_passing)
     return status == model::check_status::passing;
   return status != model::check_status::critical;
 }
 
 bool drawer::should_select(std::size_t answers) const {
-  if (set_.filter && set_.filter->rank)
+  if (is_weighted() || (set_.filter && set_.filter->rank))
     return true;
   return set_.selections && set_.entries->size() > unselected_instances_max &&
          order_.drawn() >= 2 * answers + wasted_draws_max;
@@ -79,7 +101,9 @@ std::string drawer::selection_key() const {
   fields.bytes(set_.tag);
   fields.bytes(set_.port_name);
   fields.varint(question_.type);
-  fields.boolean(only_passing_);
+  fields.boolean(rules_.only_passing);
+  fields.boolean(rules_.multiple_tags);
+  fields.boolean(is_weighted());
   fields.boolean(set_.from.use_wan);
   fields.boolean(set_.is_prepared);
   if (set_.filter)
@@ -112,8 +136,10 @@ selection_ptr drawer::select() const {
   return selected;
 }
 
-// Candidates of the same rank come in random order.
+// After the weighted draws, candidates of the same rank come in random order.
 const model::service_entry* drawer::next_selected() {
+  if (auto position = weighted_.next(selected_->weights, chance_))
+    return &(*set_.entries)[*position];
   const auto& candidates = selected_->candidates;
   auto drawn = order_.drawn();
   if (drawn == candidates.size() || (drawn > 0 && selected_->needs_one))
@@ -127,7 +153,7 @@ const model::service_entry* drawer::next_selected() {
 
 const model::service_entry* drawer::next(std::size_t answers) {
   const auto& entries = *set_.entries;
-  if (set_.is_prepared && !set_.filter)
+  if (set_.is_prepared && !set_.filter && !is_weighted())
     return next_ready_ < entries.size() ? &entries[next_ready_++] : nullptr;
   while (!selected_) {
     if (order_.drawn() == entries.size())

@@ -35,17 +35,23 @@ public:
   using reducer = std::function<void(selection&)>;
 
   drawer(const instance_set& set, const pursuit& question,
-         const reply& response, bool only_passing, prng& chance, reducer reduce)
-      : set_(set), question_(question), response_(response),
-        only_passing_(only_passing), chance_(chance),
-        reduce_(std::move(reduce)), order_(set.entries->size()) {}
+         const reply& response, const settings& rules, prng& chance,
+         reducer reduce)
+      : set_(set), question_(question), response_(response), rules_(rules),
+        chance_(chance), reduce_(std::move(reduce)),
+        order_(set.entries->size()) {}
 
   /// Null when there are no more. `answers` is the number of records so far. If
   /// too many draws have added none, drawing starts over among the suitable
-  /// instances, so an instance can be returned twice.
+  /// instances, as it does after the weighted draws. An instance can therefore
+  /// be returned twice.
   const model::service_entry* next(std::size_t answers);
 
 private:
+  /// SRV records state their weights, and the client applies them.
+  bool is_weighted() const {
+    return rules_.weighted_order && question_.type != type::srv;
+  }
   bool is_usable(const model::service_entry& entry) const;
   bool should_select(std::size_t answers) const;
   std::string selection_key() const;
@@ -55,11 +61,12 @@ private:
   const instance_set& set_;
   const pursuit& question_;
   const reply& response_; // holds the name of the question
-  bool only_passing_;
+  const settings& rules_;
   prng& chance_;
   reducer reduce_;
   lazy_shuffle order_;
   selection_ptr selected_;
+  weighted_draws weighted_;
   std::size_t next_ready_ = 0;
 };
 

@@ -127,23 +127,44 @@ std::optional<int> srv_port(const model::service& service,
   return std::nullopt;
 }
 
+weight_table weigh_best_rank(const service_entries& entries,
+                             std::span<const selection::candidate> candidates) {
+  weight_table weights;
+  for (auto [position, rank] : candidates) {
+    if (rank != candidates.front().rank)
+      break;
+    add_weight(weights, position, weight_of(entries[position]));
+  }
+  return weights;
+}
+
 // Leaves one instance for each address of the type. If there is none, one host
 // name is enough, or else any instance, to show that the name exists.
 void reduce_to_addresses(const instance_set& set, std::uint16_t type,
-                         std::string_view owner, selection& selected) {
+                         std::string_view owner, bool is_weighted,
+                         selection& selected) {
   seen_set<address_key> seen;
   std::vector<selection::candidate> addresses;
   std::vector<selection::candidate> aliases;
+  // Instances that share an address all add to its weight.
+  std::vector<selection::candidate> weighted;
   for (auto candidate : selected.candidates) {
     const auto& entry = (*set.entries)[candidate.position];
     auto at = place_of(entry, type, set.from.use_wan, owner);
     if (at.ip) {
-      if (wants(type, *at.ip) && seen.insert({*at.ip}))
+      if (!wants(type, *at.ip))
+        continue;
+      if (is_weighted)
+        weighted.push_back(candidate);
+      if (seen.insert({*at.ip}))
         addresses.push_back(candidate);
     } else if (!at.host.empty()) {
       aliases.push_back(candidate);
     }
   }
+  if (is_weighted)
+    selected.weights =
+        weigh_best_rank(*set.entries, addresses.empty() ? aliases : weighted);
   selected.needs_one = addresses.empty();
   if (!addresses.empty())
     selected.candidates = std::move(addresses);
@@ -194,10 +215,10 @@ bool responder::add_instances(const instance_set& set, const pursuit& asking,
 bool responder::add_addresses(const instance_set& set, const pursuit& asking,
                               const room& limit, part& out) {
   auto reduce = [&](selection& selected) {
-    reduce_to_addresses(set, asking.type, reply_.at(asking.owner), selected);
+    reduce_to_addresses(set, asking.type, reply_.at(asking.owner),
+                        rules_.weighted_order, selected);
   };
-  drawer instances(set, asking, reply_, rules_.only_passing, chance_,
-                   std::ref(reduce));
+  drawer instances(set, asking, reply_, rules_, chance_, std::ref(reduce));
   seen_set<address_key> seen;
   out.answers.reserve(reserved(set, limit));
   std::string alias;
@@ -255,7 +276,7 @@ bool responder::add_services(const instance_set& set, const pursuit& asking,
       return !srv_port(*(*set.entries)[candidate.position].service, set);
     });
   };
-  drawer instances(set, asking, reply_, rules_.only_passing, chance_, reduce);
+  drawer instances(set, asking, reply_, rules_, chance_, reduce);
   seen_set<endpoint_key> seen;
   out.answers.reserve(reserved(set, limit));
   out.additional.reserve(2 * reserved(set, limit));

@@ -22,8 +22,12 @@ unsigned byte_of(std::string_view packet, std::size_t i) {
   return static_cast<unsigned char>(packet[i]);
 }
 
+unsigned word_of(std::string_view packet, std::size_t i) {
+  return byte_of(packet, i) << 8 | byte_of(packet, i + 1);
+}
+
 unsigned question_count(std::string_view packet) {
-  return byte_of(packet, 4) << 8 | byte_of(packet, 5);
+  return word_of(packet, 4);
 }
 
 /// The only question of a packet; false when it has another number of them or
@@ -106,6 +110,32 @@ std::vector<ip_address> addresses_in(std::string_view reply) {
     std::copy_n(one.fixed.begin(), made.size, made.bytes.begin());
   }
   return found;
+}
+
+void move_to_front(std::string& reply, const ip_address& address) {
+  constexpr std::size_t fixed_bytes = kind_bytes + 6; // with TTL and length
+  auto at = header_size;
+  wire_name name;
+  if (reply.size() < at || question_count(reply) != 1 ||
+      !read_name(reply, at, name))
+    return;
+  at += kind_bytes;
+  const unsigned wanted = address.size == 4 ? type::a : type::aaaa;
+  char* first = nullptr;
+  for (auto answers = word_of(reply, 6); answers > 0; --answers) {
+    if (!read_name(reply, at, name) || reply.size() - at < fixed_bytes)
+      return;
+    auto kind = word_of(reply, at);
+    auto size = word_of(reply, at + fixed_bytes - 2);
+    auto* data = reply.data() + at + fixed_bytes;
+    at += fixed_bytes + size;
+    if (at > reply.size() || kind != wanted || size != address.size)
+      continue;
+    if (!first)
+      first = data;
+    else if (std::string_view(data, size) == address.view())
+      std::swap_ranges(data, data + size, first);
+  }
 }
 
 std::size_t udp_reply_size_max(std::string_view query) {

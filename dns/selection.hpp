@@ -5,6 +5,7 @@
 // listed once, and cached until the service changes.
 
 #include "dns/answer.hpp"
+#include "dns/weighted_draws.hpp"
 #include "protocol/base/fair/fair_cache.hpp"
 
 namespace praetor::dns {
@@ -21,6 +22,8 @@ struct selection {
   std::vector<candidate> candidates; // sorted by rank
   /// Drawing more than one candidate adds nothing to the response.
   bool needs_one = false;
+  /// For `settings::weighted_order`: the instances of the best rank.
+  weight_table weights;
 };
 using selection_ptr = std::shared_ptr<const selection>;
 
@@ -35,8 +38,10 @@ public:
 
   void put(const std::string& key, selection_ptr selected) {
     constexpr std::size_t entry_overhead = 512;
-    auto bytes = entry_overhead + key.size() +
-                 selected->candidates.capacity() * sizeof(selection::candidate);
+    auto bytes =
+        entry_overhead + key.size() +
+        selected->candidates.capacity() * sizeof(selection::candidate) +
+        selected->weights.capacity() * sizeof(weight_range);
     selections_.put(key, {}, bytes, std::move(selected));
     selections_.trim(selection_cache_bytes_max);
   }

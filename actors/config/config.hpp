@@ -139,6 +139,8 @@ struct dns_settings {
   bool node_meta_txt = true; // TXT records with a node's metadata
   soa_settings soa;
   std::string recursor_strategy = "sequential"; // or "random"
+  bool multiple_tags = false;
+  bool weighted_order = false;
   friend bool operator==(const dns_settings&, const dns_settings&) = default;
 };
 

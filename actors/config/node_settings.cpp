@@ -48,6 +48,9 @@ dns::settings make_dns_settings(const agent_config& config,
   rules.has_recursors = !config.recursors.empty();
   rules.soa = {config.dns.soa.refresh, config.dns.soa.retry,
                config.dns.soa.expire, config.dns.soa.min_ttl};
+  rules.multiple_tags = config.dns.multiple_tags;
+  rules.weighted_order = config.dns.weighted_order;
+  dns::pack_options(rules);
   return rules;
 }
 

@@ -267,6 +267,13 @@ constexpr setting service_table[] = {
     RELOADED("dns_config.enable_truncate", config.dns.enable_truncate,
              "Sets the truncated (TC) flag on UDP responses that omit records, "
              "so that clients retry over TCP."),
+    RELOADED(
+        "dns_config.multiple_tags", config.dns.multiple_tags,
+        "Lets a service lookup name several tags, as in "
+        "primary.eu.db.service.consul. An instance must have all of them."),
+    RELOADED("dns_config.weighted_order", config.dns.weighted_order,
+             "Puts each instance first in A and AAAA answers in proportion to "
+             "its weight."),
     RELOADED("dns_config.node_ttl", config.dns.node_ttl,
              "TTL of the records in node lookups."),
     RELOADED("dns_config.only_passing", config.dns.only_passing,

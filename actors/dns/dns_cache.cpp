@@ -35,13 +35,24 @@ std::string key_of(const std::string& query, dns::transport via) {
 
 void dns_cache::keep(const std::string& scope, const std::string& query,
                      dns::transport via, const std::string& reply, instant now,
-                     client_id client) {
+                     client_id client, bool is_weighted) {
   if (!dns::is_settled(reply))
     return;
   constexpr std::size_t entry_overhead = 512;
   auto key = scope + '\0' + key_of(query, via);
-  replies_.put(key, client, entry_overhead + key.size() + reply.size(),
-               {reply, now});
+  kept entry{reply, now};
+  auto& samples = entry.first_addresses;
+  if (is_weighted) {
+    if (auto* previous = replies_.find(key))
+      samples = std::move(previous->first_addresses);
+    if (samples.size() == dns_weight_samples_max)
+      samples.erase(samples.begin());
+    if (auto addresses = dns::addresses_in(reply); !addresses.empty())
+      samples.push_back(addresses.front());
+  }
+  auto bytes = entry_overhead + key.size() + reply.size() +
+               samples.capacity() * sizeof(ip_address);
+  replies_.put(key, client, bytes, std::move(entry));
   replies_.find(key);
   replies_.trim(dns_cache_bytes_max);
 }
@@ -54,6 +65,8 @@ std::optional<std::string> dns_cache::find(const std::string& scope,
   if (!found || (age_max > span{} && now - found->at > age_max))
     return std::nullopt;
   auto reply = found->reply;
+  if (const auto& samples = found->first_addresses; !samples.empty())
+    dns::move_to_front(reply, samples[found->repeats++ % samples.size()]);
   dns::set_id(reply, dns::id_of(query));
   return reply;
 }

@@ -137,7 +137,8 @@ void forward_dns_query(dns_responder_ptr self, const dns_question& question,
         if (scope && !reply.bytes.empty())
           self->state.cache.keep(*scope, *question.packet, question.via,
                                  reply.bytes, self->state.help.time->now(),
-                                 question.client);
+                                 question.client,
+                                 self->state.rules->weighted_order);
         if (!reply.bytes.empty())
           question.from->send(reply.bytes);
         else if (!repeat_last_reply(self, question, token))

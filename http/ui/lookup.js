@@ -51,13 +51,24 @@ const health_path = (asked, wanted) => path_of('health', asked.route || 'service
 const catalog_scope = ({ datacenter }, { Peer }) =>
   ({ ...(datacenter && { dc: datacenter }), ...(Peer && { peer: Peer }) });
 
+// With dns_config.multiple_tags, the text may be several tags joined by dots.
+function has_tag({ Service }, text, multiple_tags) {
+  const tags = (Service.Tags || []).map(tag => tag.toLowerCase());
+  const suffixes = new Set([text.toLowerCase()]);
+  for (const suffix of multiple_tags ? suffixes : [])
+    for (const tag of tags)
+      if (suffix.startsWith(`${tag}.`)) suffixes.add(suffix.slice(tag.length + 1));
+  return tags.some(tag => suffixes.has(tag));
+}
+
 async function read_answer(asked, wanted, signal) {
   const dc = asked.datacenter;
   if (asked.kind === 'query')
     return get(path_of('query', asked.name, 'execute'), dc ? { dc } : {}, signal);
   const query = { passing: '', ...catalog_scope(asked, wanted),
-                  ...(asked.tag && { tag: asked.tag }) };
-  return { Nodes: await get(health_path(asked, wanted), query, signal) };
+                  ...(asked.tag && !asked.multiple_tags && { tag: asked.tag }) };
+  const passing = await get(health_path(asked, wanted), query, signal);
+  return { Nodes: passing.filter(one => !asked.multiple_tags || has_tag(one, asked.tag, true)) };
 }
 
 async function allowed(view, wanted, signal) {
@@ -83,6 +94,8 @@ function open(view) {
 async function start(view, text) {
   await place.learnt;
   const asked = view.asked = parse(text);
+  asked.multiple_tags = asked.tag?.includes('.')
+    && (await get('/v1/agent/dns', {}, view.signal).catch(() => ({}))).MultipleTags;
   const dc = asked.datacenter ? { dc: asked.datacenter } : {};
   let wanted = { Service: asked.name, Tags: asked.tag ? [asked.tag] : [], OnlyPassing: true,
                  Peer: asked.peer };
@@ -108,11 +121,11 @@ async function start(view, text) {
 
 // Which tag or check decides, for DNS and for the answer over HTTP.
 function decided(one, { Tags, OnlyPassing, IgnoreCheckIDs }, asked, only_passing) {
-  const has = tag => (one.Service.Tags || []).some(own => own.toLowerCase() === tag.toLowerCase());
+  const has = tag => has_tag(one, tag, asked.multiple_tags);
   const wrong = (Tags || []).find(tag => tag[0] === '!' ? has(tag.slice(1)) : !has(tag));
   if (wrong) {
     const no = { yes: false, why: wrong[0] === '!' ? `it has the tag “${wrong.slice(1)}”`
-      : `it lacks the tag “${wrong}”` };
+      : `it lacks ${asked.multiple_tags ? 'one of the tags' : 'the tag'} “${wrong}”` };
     return { dns: no, http: no };
   }
   const checks = one.Checks.filter(check => !(IgnoreCheckIDs || []).includes(check.CheckID));
@@ -170,10 +183,14 @@ function result(view) {
       ['Returned over HTTP', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
       dns.Code && ['DNS response', !dns.Enabled ? 'DNS is disabled on this agent'
         : `${dns.Code}, ${count(dns.Records.length, 'SRV record')}`],
+      ['Order of addresses', dns.WeightedOrder && 'in proportion to the weights'],
       ['DNS token', dns.Token && `the ${dns.Token} token`],
       ['Answered by',
         answer.Failovers ? `${answer.PeerName || answer.Datacenter}, after a failover` : null]),
     intention(view.data, view.query.get('from')),
+    !view.asked.multiple_tags && view.asked.tag?.includes('.') && by_dns === 0
+      && notice('quiet', 'This agent reads the labels before the service as one tag',
+        'To look up several tags at once, set dns_config.multiple_tags.'),
     limit > 0 && by_dns > limit && notice('care',
       `A DNS response over UDP contains only ${limit} of these instances`,
       `dns_config.udp_answer_limit is ${limit}; the selection changes with each query.`),

@@ -107,6 +107,24 @@ def dns_without_token(binary):
     check_console(tab)
 
 
+@test("the lookup explains a name with several tags")
+def several_tags(binary):
+    node = Node(binary).start()
+    for role in ("primary", "replica"):
+        node.put("/v1/agent/service/register",
+                 {"ID": role, "Name": "db", "Tags": [role, "v1.2"]})
+    tab = see(node, "dc1/lookup?ask=primary.v1.2.db.service.consul",
+              "set dns_config.multiple_tags")
+    node.define("dns.json", {
+        "dns_config": {"multiple_tags": True, "weighted_order": True}})
+    node.cli("reload").ok()
+    see(node, "dc1/lookup?ask=v1.2.primary.db.service.consul",
+        "in proportion to the weights")
+    tab.until_text("primary\t✓ yes\t✓ yes", "tbody")
+    tab.until_text("replica\t✕ no\t✕ no\tit lacks one of the tags", "tbody")
+    look_at(tab, "several-tags")
+
+
 @test("a proxy that rejected its configuration is on the overview and graph")
 def rejected_configuration(binary, home):
     node = Node(binary, "-node=one").start()

@@ -4,6 +4,7 @@
 
 #include "dns/answer.hpp"
 #include "dns/message.hpp"
+#include "dns/recursion.hpp"
 #include "protocol/base/assert.hpp"
 #include "tests/unit/dns/fake_catalogue.hpp"
 
@@ -77,6 +78,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   run(bytes, transport::udp, rules, {});
   run(bytes, transport::tcp, rules, {});
   rules.has_recursors = true;
+  rules.multiple_tags = true;
+  rules.weighted_order = true;
   rules.disable_compression = true;
   rules.alt_domain = "alt.test";
   prepared_result prepared;
@@ -90,6 +93,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (auto ip = parse_address(bytes))
     PRAETOR_ASSERT(parse_address(format_address(*ip)) == ip);
   (void)decode_srv_response(bytes);
+  std::string reordered(bytes);
+  move_to_front(reordered, ip_address{.size = 4});
+  for (const auto& address : addresses_in(bytes))
+    move_to_front(reordered, address);
   std::string wire;
   (void)append_name(wire, bytes);
   return 0;

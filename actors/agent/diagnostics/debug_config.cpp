@@ -264,6 +264,10 @@ void add_dns(settings& fields, const agent_config& config) {
       .set("DNSServiceTTL", dns.service_ttl)
       .set("DNSUDPAnswerLimit", dns.udp_answer_limit)
       .set("DNSUseCache", config.dns.use_cache);
+  if (dns.multiple_tags)
+    fields.set("DNSMultipleTags", true);
+  if (dns.weighted_order)
+    fields.set("DNSWeightedOrder", true);
 }
 
 void add_serving(settings& fields, const agent_config& config) {

@@ -102,6 +102,8 @@ struct dns_explanation {
   bool pretty = false;
   bool is_enabled = false;
   bool only_passing = false;
+  bool multiple_tags = false;
+  bool weighted_order = false;
   std::string token_source; // empty: ACLs are disabled
   std::string token_problem;
   std::string name; // empty: no lookup was requested
@@ -128,6 +130,10 @@ http::rendered_ptr render_dns_explanation(const dns_explanation& explanation,
   json.begin_object();
   json.field("Enabled", explanation.is_enabled);
   json.field("OnlyPassing", explanation.only_passing);
+  if (explanation.multiple_tags)
+    json.field("MultipleTags", true);
+  if (explanation.weighted_order)
+    json.field("WeightedOrder", true);
   json.field("Token", explanation.token_source);
   json.field("TokenProblem", explanation.token_problem);
   if (!explanation.name.empty()) {
@@ -224,6 +230,8 @@ void explain_dns(caf::scheduled_actor* self, const agent_context_ptr& context,
   explanation.pretty = call.pretty;
   explanation.is_enabled = !context->config().addresses.dns.empty();
   explanation.only_passing = config->dns.only_passing;
+  explanation.multiple_tags = config->dns.multiple_tags;
+  explanation.weighted_order = config->dns.weighted_order;
   std::string packet;
   if (const auto& name = call.request.name; !name.empty()) {
     // Other names are relative, so this endpoint is no proxy for the recursors.

@@ -420,7 +420,9 @@ resolve(rpc_server_ptr self, const remote_question& asked) {
   question.packet = std::make_shared<const std::string>(asked.packet);
   question.via = asked.via;
   question.from = std::make_shared<packet_promise>(promise);
-  question.rules = std::make_shared<const dns::settings>(asked.rules);
+  auto rules = std::make_shared<dns::settings>(asked.rules);
+  dns::unpack_options(*rules);
+  question.rules = std::move(rules);
   question.token = asked.token;
   self->send(self->state.dns, at::received::value, std::move(question));
   return promise;
