@@ -11,18 +11,21 @@ import gzip
 import hashlib
 import io
 import json
+import os
 import platform
 import sys
 import tarfile
 
 MACHINES = {"x86_64": "amd64", "aarch64": "arm64"}
+ENTRY_SCRIPT = "/usr/local/bin/docker-entrypoint.sh"
 PORTS = ["8300/tcp", "8301/tcp", "8301/udp", "8302/tcp", "8302/udp",
          "8500/tcp", "8600/tcp", "8600/udp"]
 
 
 def layer_of(root: str, time: int) -> bytes:
     def plain(entry: tarfile.TarInfo) -> tarfile.TarInfo:
-        entry.uid = entry.gid = 0
+        is_agents = f"{entry.name}/".startswith("./consul/")
+        entry.uid, entry.gid = (100, 1000) if is_agents else (0, 0)
         entry.uname = entry.gname = ""
         entry.mtime = time
         return entry
@@ -33,7 +36,7 @@ def layer_of(root: str, time: int) -> bytes:
     return out.getvalue()
 
 
-def configuration(layer: bytes, time: int) -> bytes:
+def configuration(layer: bytes, time: int, entry: str) -> bytes:
     made = datetime.datetime.fromtimestamp(time, datetime.timezone.utc)
     machine = platform.machine()
     return json.dumps({
@@ -41,10 +44,11 @@ def configuration(layer: bytes, time: int) -> bytes:
         "architecture": MACHINES.get(machine, machine),
         "os": "linux",
         "config": {
-            "Entrypoint": ["/bin/praetor"],
+            "Entrypoint": [entry],
             "Cmd": ["agent", "-dev", "-client=0.0.0.0"],
-            "Env": ["PATH=/bin", "PRAETOR_CONFIG_DIR=/consul/config",
-                "PRAETOR_DATA_DIR=/consul/data"],
+            "Env": ["PATH=/usr/local/bin:/bin",
+                    "PRAETOR_CONFIG_DIR=/consul/config",
+                    "PRAETOR_DATA_DIR=/consul/data"],
             "ExposedPorts": {port: {} for port in PORTS},
             "Volumes": {"/consul/data": {}},
         },
@@ -59,7 +63,9 @@ def main() -> None:
     root, name, time, output = sys.argv[1], sys.argv[2], int(sys.argv[3]), \
         sys.argv[4]
     layer = layer_of(root, time)
-    config = configuration(layer, time)
+    has_script = os.path.exists(root + ENTRY_SCRIPT)
+    config = configuration(layer, time,
+                           ENTRY_SCRIPT if has_script else "/bin/praetor")
     config_name = f"{hashlib.sha256(config).hexdigest()}.json"
     manifest = [{"Config": config_name, "RepoTags": [name],
                  "Layers": ["layer.tar"]}]
