@@ -4,6 +4,7 @@
 #include "actors/config/identity_files.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit_setup.hpp"
+#include "actors/messages/job_board.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <cerrno>
@@ -44,8 +45,10 @@ result<agent_config> enroll_in_foreground(const http::cli::host_setup& setup,
 
 // A new program image has no join token in its arguments, where every local
 // user could read it. Signals stay blocked, so none is lost.
-error replace_with_agent(std::vector<std::string> words) {
-  words.insert(words.begin(), {program_invocation_name, "agent"});
+error replace_with_agent(std::vector<std::string> words,
+                         const std::vector<std::string>& flags) {
+  words.insert(words.begin(), program_invocation_name);
+  words.insert(words.end(), flags.begin(), flags.end());
   std::vector<char*> pointers;
   pointers.reserve(words.size() + 1);
   for (auto& word : words)
@@ -72,6 +75,19 @@ void welcome_in_foreground(const agent_config& config) {
     std::cout << http::cli::welcome_without_secrets(config.data_dir);
 }
 
+void publish_tokens_forever(const std::function<status()>& publish) {
+  static constexpr job_kind job{
+      .name = "kubernetes-tokens",
+      .problem = "Failed to publish the join tokens and the CA in Kubernetes",
+      .advice = "New pods need them. Check that the API server is reachable, "
+                "and restore the chart's objects with: helm upgrade",
+      .is_leader_only = true};
+  for (span pause = 1s;; pause = std::min<span>(pause + 1s, 5s)) {
+    std::this_thread::sleep_for(pause);
+    process_jobs().report(job, publish());
+  }
+}
+
 int run_in_foreground(const http::cli::host_setup& setup,
                       const agent_runner& run_agent) {
   auto flags = setup.agent_flags;
@@ -81,9 +97,13 @@ int run_in_foreground(const http::cli::host_setup& setup,
   if (!config)
     return report_setup(setup, config.failure());
   warn_of_weak_settings(*config);
-  if (!setup.is_init)
-    return report_setup(setup, replace_with_agent(flags));
-  welcome_in_foreground(*config);
+  if (setup.publish_tokens && !setup.token)
+    std::thread(publish_tokens_forever, setup.publish_tokens).detach();
+  else if (setup.is_init)
+    welcome_in_foreground(*config);
+  else
+    return report_setup(setup,
+                        replace_with_agent(setup.restart_command, flags));
   return run_agent(flags);
 }
 

@@ -486,7 +486,8 @@ std::span<const command> all_commands() {
     std::vector<command> rows;
     for (auto part :
          {std::span<const command>(command_table), cluster_commands(),
-          peering_commands(), migrate_commands(), rotation_commands()})
+          peering_commands(), migrate_commands(), rotation_commands(),
+          kubernetes_commands()})
       rows.insert(rows.end(), part.begin(), part.end());
     std::ranges::sort(rows, std::less<std::string_view>(), &command::path);
     return rows;

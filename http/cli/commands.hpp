@@ -14,6 +14,7 @@ std::span<const command> all_commands();
 std::span<const command> peering_commands();
 /// The group `cluster`.
 std::span<const command> cluster_commands();
+std::span<const command> kubernetes_commands();
 /// The subcommands of `migrate`.
 std::span<const command> migrate_commands();
 /// The rows of the `cluster` commands that rotate keys and revoke hosts.

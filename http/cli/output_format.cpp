@@ -17,13 +17,14 @@ constexpr auto commands_without_records = std::to_array<std::string_view>(
      "operator raft transfer-leader", "peering delete", "peering establish",
      "reload", "services deregister", "services export", "services register",
      "cluster adopt", "cluster set-config", "cluster token revoke",
+     "kubernetes pre-stop", "kubernetes ready",
      // Their result is a file, or text for a file or a reader.
      "acl translate-rules", "debug", "help", "keygen", "login", "snapshot save",
      "tls ca create", "tls cert create",
      // They print a log, a dialogue or the output of other programs.
      "agent", "cluster init", "cluster join", "connect envoy", "connect proxy",
-     "exec", "lab", "lock", "migrate", "monitor", "recover", "sim",
-     "snapshot agent"});
+     "exec", "kubernetes server", "lab", "lock", "migrate", "monitor",
+     "recover", "sim", "snapshot agent"});
 
 } // namespace
 

@@ -87,24 +87,6 @@ result<external_request> kubeconfig_request(const external_io& io,
   return call;
 }
 
-// Returns the API server's URL together with the credentials for it.
-result<external_request> api_server_request(const join_arguments& args,
-                                            const external_io& io) {
-  auto path = first_nonempty({args["kubeconfig"], io.variable("KUBECONFIG"),
-                              io.variable("HOME") + "/.kube/config"});
-  auto file = io.read_file(path);
-  if (!file)
-    return args.has("kubeconfig") ? file.failure() : in_cluster_request(io);
-  // Not every JSON document is valid in YAML 1.1.
-  auto json = parse_json(*file);
-  auto config = json ? std::move(json) : parse_yaml(*file);
-  if (!config && trimmed(*file).starts_with('{'))
-    config = json_syntax_error(*file, 0, config.failure().text);
-  auto call = config ? kubeconfig_request(io, path, *config) : config.failure();
-  return call ? call
-              : named("failed to load kubeconfig: " + path, call.failure());
-}
-
 // Resolves a port's name or number. The result is not positive if it is
 // neither.
 std::int64_t pod_port(const boost::json::value& pod, const std::string& name,
@@ -141,6 +123,23 @@ void add_pod(address_list& addresses, const boost::json::value& pod,
 
 } // namespace
 
+result<external_request> k8s_request(const join_arguments& args,
+                                     const external_io& io) {
+  auto path = first_nonempty({args["kubeconfig"], io.variable("KUBECONFIG"),
+                              io.variable("HOME") + "/.kube/config"});
+  auto file = io.read_file(path);
+  if (!file)
+    return args.has("kubeconfig") ? file.failure() : in_cluster_request(io);
+  // Not every JSON document is valid in YAML 1.1.
+  auto json = parse_json(*file);
+  auto config = json ? std::move(json) : parse_yaml(*file);
+  if (!config && trimmed(*file).starts_with('{'))
+    config = json_syntax_error(*file, 0, config.failure().text);
+  auto call = config ? kubeconfig_request(io, path, *config) : config.failure();
+  return call ? call
+              : named("failed to load kubeconfig: " + path, call.failure());
+}
+
 status check_k8s(const join_arguments& args) {
   if (args.has("host_network") && !parse_bool(args["host_network"]).has_value())
     return bad_input("host_network must be true or false");
@@ -149,7 +148,7 @@ status check_k8s(const join_arguments& args) {
 
 result<address_list> discover_k8s(const join_arguments& args,
                                   const external_io& io) {
-  auto call = api_server_request(args, io);
+  auto call = k8s_request(args, io);
   if (!call)
     return call.failure();
   auto name_space =

@@ -45,6 +45,10 @@ result<address_list> discover_gce(const join_arguments& args,
 result<address_list> discover_k8s(const join_arguments& args,
                                   const external_io& io);
 
+/// The URL of the Kubernetes API server, together with the credentials for it.
+result<external_request> k8s_request(const join_arguments& args,
+                                     const external_io& io);
+
 /// Encodes a query or a form. Leaves out the fields that are empty.
 std::string encode_form(const form_fields& fields);
 external_request form_post(std::string url, const form_fields& fields);

@@ -15,6 +15,10 @@ struct host_setup {
   span timeout{}; // of joining; 0: none
   /// `errc::not_found` without a token, which an enrolled host does not need.
   result<model::join_token> token = fail(errc::not_found, "no join token");
+  /// Runs with the agent's flags after a join in the foreground.
+  std::vector<std::string> restart_command{"agent"};
+  /// If set, a thread calls it periodically while the agent runs.
+  std::function<status()> publish_tokens;
 };
 
 int cluster_init(call& c);

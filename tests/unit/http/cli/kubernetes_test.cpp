@@ -1,0 +1,76 @@
+#include "http/cli/kubernetes/rules.hpp"
+
+#include <doctest/doctest.h>
+
+namespace kubernetes_test {
+namespace {
+
+namespace cli = praetor::http::cli;
+
+cli::server_pod pod(std::uint64_t ordinal) {
+  return {.stateful_set = "s", .ordinal = ordinal, .name_space = {}, .io = {}};
+}
+
+/// One letter for each server: a healthy voter, a failed one, or a non-voter.
+boost::json::value health(std::string_view states) {
+  boost::json::array servers;
+  for (const char state : states) {
+    auto name = pod(0).name_of(servers.size());
+    servers.push_back({{"ID", name},
+                       {"Name", name},
+                       {"Voter", state != 'n'},
+                       {"Healthy", state != 'f'},
+                       {"LastIndex", 10}});
+  }
+  return boost::json::object{{"Servers", servers}};
+}
+
+} // namespace
+
+TEST_CASE("only the first pod founds a cluster, if all volumes are empty") {
+  cli::secret_data secret{{"empty-volume-1", "true"}};
+  CHECK(!check_may_found(pod(0), 3, secret));
+  secret["empty-volume-2"] = "true";
+  CHECK(check_may_found(pod(0), 3, secret).has_value());
+  CHECK(!check_may_found(pod(1), 3, secret));
+  CHECK(!check_may_found(pod(0), 0, secret));
+  secret[cli::server_token_key] = "token";
+  CHECK(!check_may_found(pod(0), 3, secret));
+}
+
+TEST_CASE("a pod is ready as a healthy voter that has applied its log") {
+  auto is_ready = [](std::string_view states, const char* applied) {
+    const boost::json::object self{
+        {"Config", {{"NodeID", "s-1"}}},
+        {"Stats", {{"raft", {{"applied_index", applied}}}}}};
+    return cli::check_caught_up(health(states), self).has_value();
+  };
+  CHECK(is_ready("vvf", "10"));
+  CHECK(!is_ready("vvv", "9"));
+  CHECK(!is_ready("vfv", "10"));
+  CHECK(!is_ready("vnv", "10"));
+  CHECK(!is_ready("v", "10"));
+}
+
+TEST_CASE("a pod waits with its stop while the quorum needs it") {
+  using enum cli::stop_step;
+  CHECK(next_stop_step(pod(2), 3, health("vvv")) == stop);
+  CHECK(next_stop_step(pod(2), 3, health("fvv")) == wait);
+  CHECK(next_stop_step(pod(2), 3, health("nvv")) == wait);
+  CHECK(next_stop_step(pod(2), 3, health("vvf")) == stop);
+  CHECK(next_stop_step(pod(2), 5, health("fvvvv")) == stop);
+  CHECK(next_stop_step(pod(0), 1, health("v")) == stop);
+  CHECK(next_stop_step(pod(2), 0, health("fvv")) == stop);
+}
+
+TEST_CASE("surplus pods leave one by one, before any other pod stops") {
+  using enum cli::stop_step;
+  CHECK(next_stop_step(pod(4), 3, health("vvvvv")) == leave);
+  CHECK(next_stop_step(pod(3), 3, health("vvvvv")) == wait);
+  CHECK(next_stop_step(pod(2), 3, health("vvvv")) == wait);
+  CHECK(next_stop_step(pod(3), 3, health("vvvvf")) == leave);
+  CHECK(next_stop_step(pod(4), 3, health("ffvvv")) == wait);
+  CHECK(next_stop_step(pod(1), 1, health("vv")) == leave);
+}
+
+} // namespace kubernetes_test
