@@ -54,13 +54,14 @@ std::size_t parsing_cost(std::string_view pattern) {
 
 class compiled_pattern final : public model::text_pattern {
 public:
-  explicit compiled_pattern(std::string_view pattern)
-      : engine_(StringPiece(pattern.data(), pattern.size()), options()) {}
+  compiled_pattern(std::string_view pattern, std::size_t text_bytes_max)
+      : engine_(StringPiece(pattern.data(), pattern.size()), options()),
+        text_bytes_max_(text_bytes_max) {}
 
   const RE2& engine() const { return engine_; }
 
   bool matches(std::string_view text) const override {
-    text = text.substr(0, matched_bytes_max);
+    text = text.substr(0, text_bytes_max_);
     if (model::invalid_utf8(text).empty())
       return match(text, nullptr, 0);
     return match(as_utf8(text), nullptr, 0);
@@ -91,6 +92,7 @@ private:
   }
 
   RE2 engine_;
+  std::size_t text_bytes_max_;
 };
 
 /// What Go's regexp package calls the fault.
@@ -150,9 +152,8 @@ error refusal(RE2::ErrorCode fault, std::string_view culprit) {
                                    std::string(culprit) + "`");
 }
 
-} // namespace
-
-result<model::text_pattern_ptr> compile_pattern(std::string_view pattern) {
+result<model::text_pattern_ptr> compile_for_texts(std::string_view pattern,
+                                                  std::size_t text_bytes_max) {
   if (pattern.size() > pattern_bytes_max)
     return fail(errc::too_large, "error parsing regexp: expression has " +
                                      std::to_string(pattern.size()) +
@@ -160,7 +161,7 @@ result<model::text_pattern_ptr> compile_pattern(std::string_view pattern) {
                                      std::to_string(pattern_bytes_max));
   if (auto wrong = model::invalid_utf8(pattern); !wrong.empty())
     return refusal(RE2::ErrorBadUTF8, wrong);
-  auto made = std::make_shared<const compiled_pattern>(pattern);
+  auto made = std::make_shared<const compiled_pattern>(pattern, text_bytes_max);
   auto& engine = made->engine();
   if (engine.error_code() == RE2::ErrorPatternTooLarge)
     return refusal(engine.error_code(), pattern);
@@ -169,6 +170,16 @@ result<model::text_pattern_ptr> compile_pattern(std::string_view pattern) {
   if (asks_for_byte(pattern))
     return refusal(RE2::ErrorBadEscape, "\\C");
   return model::text_pattern_ptr(made);
+}
+
+} // namespace
+
+result<model::text_pattern_ptr> compile_pattern(std::string_view pattern) {
+  return compile_for_texts(pattern, matched_bytes_max);
+}
+
+result<model::text_pattern_ptr> compile_body_pattern(std::string_view pattern) {
+  return compile_for_texts(pattern, std::string_view::npos);
 }
 
 } // namespace praetor::http

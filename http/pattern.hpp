@@ -26,4 +26,8 @@ inline constexpr int captures_max = 64;
 /// A `model::pattern_compiler`.
 result<model::text_pattern_ptr> compile_pattern(std::string_view pattern);
 
+/// A `model::pattern_compiler` whose patterns ignore `matched_bytes_max`. The
+/// caller limits the text.
+result<model::text_pattern_ptr> compile_body_pattern(std::string_view pattern);
+
 } // namespace praetor::http

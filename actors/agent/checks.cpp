@@ -8,7 +8,7 @@
 namespace praetor::actors {
 
 std::string check_fault(const model::check_definition& definition) {
-  if (auto ok = health::validate(definition); !ok)
+  if (auto ok = validate_check(definition); !ok)
     return "Invalid check: " + ok.failure().text;
   std::string kind = model::kind_of(definition);
   if (is_known_check_kind(kind))

@@ -112,11 +112,12 @@ loop_probes::start_by_curl(const model::check_definition& definition,
                                   rules.output_max_size},
                                  std::move(done));
   PRAETOR_ASSERT(kind == "http");
-  return prober_->start({definition.http, definition.method, definition.header,
-                         definition.body, tls_of(definition),
-                         !definition.disable_redirects, rules.timeout,
-                         rules.output_max_size},
-                        std::move(done));
+  probes::http_probe_options options{
+      definition.http, definition.method,    definition.header,
+      definition.body, tls_of(definition),   !definition.disable_redirects,
+      rules.timeout,   rules.output_max_size};
+  options.expected = {definition.expect_status, definition.expect_body};
+  return prober_->start(std::move(options), std::move(done));
 }
 
 } // namespace praetor::actors

@@ -62,6 +62,7 @@ struct definition_key_reader {
   void operator()(std::vector<std::string>* target) const {
     in.texts(key, *target);
   }
+  void operator()(std::vector<int>* target) const { in.integers(key, *target); }
   void operator()(schema::header_map* target) const {
     in.texts_map(key, *target);
   }

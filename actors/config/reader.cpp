@@ -246,6 +246,19 @@ void section_reader::texts(std::string_view key,
   }
 }
 
+void section_reader::integers(std::string_view key, std::vector<int>& out) {
+  const auto* items = list(key);
+  for (std::size_t i = 0; items != nullptr && i < items->size(); ++i) {
+    boost::system::error_code failed;
+    auto item = (*items)[i].to_number<int>(failed);
+    if (failed)
+      mismatch(path_of(key) + "[" + std::to_string(i) + "]", "an integer",
+               (*items)[i]);
+    else
+      out.push_back(item);
+  }
+}
+
 void section_reader::text_map(std::string_view key, model::string_map& out) {
   auto pairs = map(find(key, false), path_of(key));
   if (pairs == nullptr)

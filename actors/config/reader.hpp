@@ -62,6 +62,7 @@ public:
   void natural(std::string_view key, std::uint32_t& out);
   void real(std::string_view key, double& out);
   void texts(std::string_view key, std::vector<std::string>& out);
+  void integers(std::string_view key, std::vector<int>& out);
   void text_map(std::string_view key, model::string_map& out);
   /// Text in Go's duration syntax. `name` is what errors call it; empty: the
   /// path.

@@ -1,8 +1,10 @@
 #include "actors/config/runnable.hpp"
 
+#include "http/pattern.hpp"
 #include "http/records/decode.hpp"
 #include "http/records/definitions/later_records.hpp"
 #include "protocol/health/check.hpp"
+#include "protocol/health/expectations.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
@@ -16,7 +18,7 @@ namespace {
 
 std::string check_fault(const model::check_definition& definition,
                         const agent_config& config) {
-  if (auto ok = health::validate(definition); !ok)
+  if (auto ok = validate_check(definition); !ok)
     return "Check is not valid: " + ok.failure().text;
   if (auto ok = model::check_limits(definition); !ok)
     return ok.failure().text;
@@ -69,6 +71,15 @@ model::script_permit script_permit_of(const agent_config& config) {
           .for_api = policy.enable_scripts};
 }
 
+status validate_check(const model::check_definition& definition) {
+  if (auto ok = health::validate(definition);
+      !ok || definition.expect_body.empty())
+    return ok;
+  auto pattern = health::compile_expect_body(definition.expect_body,
+                                             http::compile_body_pattern);
+  return pattern ? status() : pattern.failure();
+}
+
 bool is_known_check_kind(std::string_view kind) {
   for (auto known : {"ttl", "http", "tcp", "udp", "grpc", "h2ping", "script",
                      "docker", "os_service", "alias"})
@@ -80,7 +91,7 @@ bool is_known_check_kind(std::string_view kind) {
 status check_definitions(const agent_config& config) {
   for (auto& one : config.services) {
     for (auto& check : one.checks)
-      if (auto ok = health::validate(check); !ok)
+      if (auto ok = validate_check(check); !ok)
         return fail(errc::bad_input,
                     "Failed to validate checks for service \"" +
                         one.service.name + "\": " + ok.failure().text);
@@ -130,7 +141,7 @@ read_sidecar(const model::service_definition& owner) {
   if (!model::weights_fault(given->service.weights).empty())
     given->service.weights = {}; // as the catalogue takes them
   for (auto& check : given->checks)
-    if (auto ok = health::validate(check); !ok)
+    if (auto ok = validate_check(check); !ok)
       return fail(errc::conflict,
                   "Bad request: Invalid check in sidecar_service: " +
                       ok.failure().text);

@@ -12,6 +12,9 @@ namespace praetor::actors {
 /// give.
 model::script_permit script_permit_of(const agent_config& config);
 
+/// `health::validate`, and whether the pattern of ExpectBody compiles.
+status validate_check(const model::check_definition& definition);
+
 /// The kinds of checks that this version probes.
 bool is_known_check_kind(std::string_view kind);
 

@@ -103,7 +103,8 @@ private:
 
 std::optional<health::http_get> plain_get(const http_probe_options& wanted) {
   bool is_bare = (wanted.method.empty() || wanted.method == "GET") &&
-                 wanted.headers.empty() && wanted.body.empty();
+                 wanted.headers.empty() && wanted.body.empty() &&
+                 wanted.expected.empty();
   return is_bare ? health::make_http_get(wanted.url) : std::nullopt;
 }
 

@@ -1,7 +1,9 @@
 #include "actors/probes/http_probe.hpp"
 
 #include "actors/net/http_proxy.hpp"
+#include "actors/probes/body_matcher.hpp"
 #include "actors/probes/get_probe.hpp"
+#include "http/pattern.hpp"
 
 #include <strings.h>
 #include <sys/socket.h>
@@ -107,8 +109,12 @@ protected:
     // Once there is an answer, a body that breaks off does not change it.
     if (!has_headers_ || (options_.is_call && code != CURLE_OK))
       return fail(error_text(failure(code)));
+    if (matcher_ && code != CURLE_OK)
+      body_error_ = failure(code);
     long status = 0;
     curl().easy_getinfo(easy(), CURLINFO_RESPONSE_CODE, &status);
+    if (options_.expected.lists(static_cast<int>(status)))
+      return answer();
     bool moved = status == 301 || status == 302 || status == 303;
     if (moved || status == 307 || status == 308)
       return on_redirect(status, moved);
@@ -120,6 +126,13 @@ protected:
     auto good = health::check_request(method_, url, options_.headers);
     if (!good)
       return fail(good.failure().text);
+    if (!options_.expected.body.empty()) {
+      auto pattern = health::compile_expect_body(options_.expected.body,
+                                                 http::compile_body_pattern);
+      if (!pattern)
+        return fail(pattern.failure().text);
+      matcher_.emplace(*pattern);
+    }
     url_ = parse_url(url);
     if (!url_ || !prepare(options_.tls))
       return fail(error_text("failed to prepare the HTTP request"));
@@ -130,6 +143,9 @@ protected:
   }
 
   void on_timeout() override {
+    if (matcher_ && matcher_->is_matching())
+      return; // the response arrived in time
+    body_error_ = "timeout while reading it";
     if (has_headers_ && !options_.is_call)
       return answer();
     fail(error_text(health::no_headers_in_time));
@@ -193,6 +209,9 @@ private:
     status_line_.clear();
     dialled_.clear();
     body_.clear();
+    body_error_.clear();
+    if (matcher_)
+      matcher_->clear();
     has_headers_ = false;
     build_headers();
     set_target();
@@ -325,9 +344,16 @@ private:
                              " bytes"));
     if (options_.is_call)
       return finish({std::to_string(code), std::string(body_.last())});
-    finish(health::http_result(options_.method, options_.url,
-                               static_cast<int>(code), status_line_,
-                               body_.last()));
+    auto conclude = [this, status = static_cast<int>(code)](
+                        const health::body_verdict& body) {
+      finish(health::apply_expectations(
+          options_.expected, status, body,
+          health::http_result(options_.method, options_.url, status,
+                              status_line_, body_.last())));
+    };
+    if (matcher_ && body_error_.empty())
+      return matcher_->match(loop(), conclude);
+    conclude({.read_error = body_error_});
   }
 
   std::string error_text(std::string_view reason) const {
@@ -387,7 +413,10 @@ private:
   }
 
   static size_t on_body(char* bytes, size_t, size_t size, void* run) {
-    static_cast<http_run*>(run)->body_.append({bytes, size});
+    auto* self = static_cast<http_run*>(run);
+    self->body_.append({bytes, size});
+    if (self->matcher_)
+      self->matcher_->append({bytes, size});
     return size;
   }
 
@@ -410,6 +439,8 @@ private:
   std::string status_line_;
   std::string dialled_;
   output_tail body_;
+  std::optional<body_matcher> matcher_; // for ExpectBody
+  std::string body_error_;              // why the body is incomplete
   int redirects_ = 0;
   bool has_headers_ = false;
   bool is_proxied_ = false;

@@ -7,6 +7,7 @@
 
 #include "actors/net/probe_rules.hpp"
 #include "actors/probes/probe.hpp"
+#include "protocol/health/expectations.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <vector>
@@ -31,6 +32,7 @@ struct http_probe_options {
   std::function<void(span)> on_retry_after = {};
   /// Whether HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply.
   bool uses_proxy = false;
+  health::http_expectations expected = {};
 };
 
 struct grpc_probe_options {

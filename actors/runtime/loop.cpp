@@ -90,6 +90,9 @@ loop::~loop() {
   // Close callbacks of handles that others own may still run here.
   for (int turn = 0; turn < 100 && uv_run(&uv_, UV_RUN_NOWAIT) != 0; ++turn) {
   }
+  // A job in libuv's thread pool writes to the loop when it completes.
+  while (uv_.active_reqs.count > 0)
+    uv_run(&uv_, UV_RUN_ONCE);
   uv_loop_close(&uv_);
   delete &turns_of(*this);
 }

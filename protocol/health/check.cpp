@@ -1,6 +1,7 @@
 #include "protocol/health/check.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "protocol/health/expectations.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -55,7 +56,7 @@ status validate(const model::check_definition& definition) {
     return fail(
         errc::bad_input,
         "FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
-  return {};
+  return validate_expectations(definition);
 }
 
 settings make_settings(const model::check_definition& definition,

@@ -48,6 +48,10 @@ struct check_definition {
   int failures_before_critical = 0;
   int output_max_size = 4096; // bytes
 
+  // Consul does not have these fields; see `has_extensions`.
+  std::vector<int> expect_status = {};
+  std::string expect_body = {}; // a regular expression
+
   friend bool operator==(const check_definition&,
                          const check_definition&) = default;
 };
@@ -64,6 +68,11 @@ struct service_definition {
   friend bool operator==(const service_definition&,
                          const service_definition&) = default;
 };
+
+/// Whether the check uses a field that Consul and earlier releases lack.
+inline bool has_extensions(const check_definition& definition) {
+  return !definition.expect_status.empty() || !definition.expect_body.empty();
+}
 
 /// The kind of the check: "ttl", "http", "tcp", "script", "alias", ... or "" if
 /// none is set. If several are set, the first that is tested here counts.

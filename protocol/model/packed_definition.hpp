@@ -18,12 +18,14 @@ public:
   // Fields that are needed often, available without decoding.
   std::string_view kind() const { return parts_->kind; }
   span ttl() const { return parts_->ttl; }
+  bool is_extended() const { return parts_->is_extended; }
 
 private:
   struct parts {
     std::string_view kind; // a literal
     span ttl{};
-    std::string bytes; // as local_codec.cpp encodes it
+    std::string bytes;        // as local_codec.cpp encodes it
+    bool is_extended = false; // `has_extensions`
   };
   std::shared_ptr<const parts> parts_;
 };

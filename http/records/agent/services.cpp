@@ -1,10 +1,12 @@
 #include "http/records/agent/services.hpp"
 
+#include "http/json/field_writer.hpp"
 #include "http/json/write.hpp"
 #include "http/pattern.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter.hpp"
+#include "protocol/model/later_json.hpp"
 
 #include <cstdio>
 
@@ -16,6 +18,24 @@ bool may_read_check(acl_list_filter& acls, const model::check& check) {
   return check.service_name.empty()
              ? acls.may_read(model::resource::node, check.node)
              : acls.may_read(model::resource::service, check.service_name);
+}
+
+// Adds what the catalog does not store of a check.
+model::check with_extensions(const model::local_check& check) {
+  auto record = check.record;
+  auto add = [&](std::string_view name, const auto& value) {
+    if (value.empty())
+      return;
+    std::string text;
+    json_writer json(text);
+    field_writer{json}.value(value);
+    model::set_later_member(record.definition.edit()->later_json.text, name,
+                            text);
+  };
+  auto definition = check.definition.open();
+  add("ExpectStatus", definition.expect_status);
+  add("ExpectBody", definition.expect_body);
+  return record;
 }
 
 std::string fnv1a_hex(std::string_view text) {
@@ -125,11 +145,14 @@ rendered_ptr render_local_checks(const model::local_state& local,
   json_writer json(body, pretty);
   json.begin_object();
   for (auto& [id, check] : local.checks) {
-    if (!may_read_check(acls, check.record) ||
-        !model::matches(*expression, check.record))
+    std::optional<model::check> extended;
+    if (check.definition.is_extended())
+      extended = with_extensions(check);
+    const auto& record = extended ? *extended : check.record;
+    if (!may_read_check(acls, record) || !model::matches(*expression, record))
       continue;
-    json.key_text(check.record.id);
-    write(json, check.record);
+    json.key_text(record.id);
+    write(json, record);
   }
   json.end_object();
   return acls.with_header(json_reply(std::move(body), pretty));

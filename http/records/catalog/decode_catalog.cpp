@@ -75,6 +75,15 @@ const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
   return !kinds.args.empty() && repeated ? "script" : "";
 }
 
+void reject_agent_only_field(json_field& f) {
+  for (const auto* name :
+       {"ExpectStatus", "expect_status", "ExpectBody", "expect_body"})
+    if (f.is(name) && !f.empty(name))
+      f.errors().end(std::string("Invalid field: \"") + name +
+                     "\" - no agent runs the checks of the catalog API; "
+                     "register this check with an agent");
+}
+
 struct definition_durations {
   const bj::value* interval = nullptr;
   const bj::value* timeout = nullptr;
@@ -95,6 +104,7 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
       if (g.is("SessionName") && !g.empty("SessionName"))
         errors.end("Invalid field: \"SessionName\" - praetor does not support "
                    "checks that follow a session");
+      reject_agent_only_field(g);
       return g.string("HTTP", out.http) ||
              g.boolean("TLSSkipVerify", out.tls_skip_verify) ||
              g.header("Header", out.header) || g.string("Method", out.method) ||

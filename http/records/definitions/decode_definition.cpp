@@ -119,6 +119,18 @@ struct member_decoder {
   void operator()(std::vector<std::string>* target) const {
     store(*target, [&](auto& value) { member.strings(key, value); });
   }
+  void operator()(std::vector<int>* target) const {
+    store(*target, [&](auto& numbers) {
+      numbers.clear();
+      member.list(key, "[]int", [&](const bj::value& item) {
+        if (const auto* number = item.if_int64();
+            number && std::in_range<int>(*number))
+          numbers.push_back(static_cast<int>(*number));
+        else
+          member.mismatch(item, "int");
+      });
+    });
+  }
   void operator()(schema::header_map* target) const {
     member.header(key, *target);
   }

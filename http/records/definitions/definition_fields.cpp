@@ -58,6 +58,8 @@ field_list check_fields(model::check_definition& check, check_scope scope) {
       {"tls_server_name", "TLSServerName", &check.tls_server_name, api_too},
       {"disable_redirects", "DisableRedirects", &check.disable_redirects,
        api_too},
+      {"expect_status", "ExpectStatus", &check.expect_status, api_too},
+      {"expect_body", "ExpectBody", &check.expect_body, api_too},
       {"tcp", "TCP", &check.tcp},
       {"tcp_use_tls", "TCPUseTLS", &check.tcp_use_tls, api_too},
       {"udp", "UDP", &check.udp},

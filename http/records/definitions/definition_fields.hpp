@@ -70,12 +70,12 @@ struct expose_path_list {
 /// The type of a field, and where its value is stored.
 using target =
     std::variant<std::string*, bool*, int*, span*, std::vector<std::string>*,
-                 header_map*, std::optional<model::string_map>*,
-                 std::optional<address_map>*, model::service_weights*,
-                 typed_string, ignored_string, free_form_object, passthrough,
-                 single_check, check_list, proxy_block, connect_block,
-                 mesh_gateway_block, sidecar_block, upstream_list, expose_block,
-                 expose_path_list>;
+                 std::vector<int>*, header_map*,
+                 std::optional<model::string_map>*, std::optional<address_map>*,
+                 model::service_weights*, typed_string, ignored_string,
+                 free_form_object, passthrough, single_check, check_list,
+                 proxy_block, connect_block, mesh_gateway_block, sidecar_block,
+                 upstream_list, expose_block, expose_path_list>;
 
 /// Consul's API accepts the snake_case key of some fields only.
 enum class snake_case : std::uint8_t { files_only, files_and_api };

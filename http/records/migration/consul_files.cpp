@@ -50,6 +50,7 @@ boost::json::object encode_check_type(model::check_definition definition) {
     add(std::get_if<bool*>(&field.target));
     add(std::get_if<int*>(&field.target));
     add(std::get_if<std::vector<std::string>*>(&field.target));
+    add(std::get_if<std::vector<int>*>(&field.target));
     add(std::get_if<schema::header_map*>(&field.target));
     if (const auto* duration = std::get_if<span*>(&field.target))
       fields[field.api_key] = (*duration)->count();
