@@ -11,6 +11,7 @@
 #include "http/records/mesh/mesh_checks.hpp"
 #include "http/records/mesh/proxies.hpp"
 #include "http/replies.hpp"
+#include "protocol/model/local_tags.hpp"
 
 #include <fmt/ranges.h>
 
@@ -161,6 +162,9 @@ struct call_handler {
       return answer_now(self, error_reply(400, "Bad check status"));
     if (auto fault = check_fault(definition); !fault.empty())
       return answer_now(self, error_reply(400, fault));
+    if (auto ok = model::require_tagged_service(definition); !ok)
+      return answer_now(
+          self, error_reply(400, "Invalid check: " + ok.failure().text));
     if (auto ok = check_local_copies(state().local, definition); !ok)
       return answer_now(self, error_reply(413, ok.failure().text));
     if (auto& id = definition.service_id;
@@ -370,6 +374,8 @@ void perform(agent_ptr self, const agent::output& out) {
     stop_checker(self, id);
   for (auto& id : out.start)
     start_checker(self, id);
+  if (out.tags_changed)
+    wake_service_queries(state);
   for (auto ticket : out.unlook)
     self->send(state.context->cluster, at::unwatch::value, ticket);
   for (auto& one : out.looks)

@@ -58,9 +58,9 @@ void start_checker(agent_ptr self, const std::string& id) {
   health_checker_parts made{means_of_checkers(self), as_probed(state, id)};
   // Files may give a check any first state, which is shown until its probe
   // has found a real one.
-  auto& status = found->second.record.status;
+  auto& status = found->second.own_status();
   made.status = model::check_status::is_known(status) ? status : "";
-  made.output = found->second.record.output;
+  made.output = found->second.own_output();
   made.seed = state.rng.next();
   if (kind == "ttl")
     made.ttl_left = state.core.resume_ttl(id, state.context->wall_ms());
@@ -73,9 +73,14 @@ void on_report(agent_ptr self, const check_report& news) {
   auto found = self->state.local.checks.find(news.id);
   if (found == self->state.local.checks.end())
     return;
-  auto before = found->second.record.status;
-  // A check is critical before its first probe, which may find that it is.
-  if (before != news.status || news.status != model::check_status::passing)
+  auto before = found->second.own_status();
+  // A check is critical before its first probe, which may find that it is. For
+  // a tag check, that is no problem.
+  if (found->second.is_tag_check()) {
+    if (before != news.status)
+      log::info("agent: Tag check is now {}: check={}", news.status, news.id);
+  } else if (before != news.status ||
+             news.status != model::check_status::passing)
     log::write(news.status == model::check_status::passing ? log::level::info
                                                            : log::level::warn,
                "agent: Check is now {}: check={}", news.status, news.id);

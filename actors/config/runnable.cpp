@@ -7,6 +7,7 @@
 #include "protocol/health/expectations.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
+#include "protocol/model/local_tags.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
 #include "protocol/model/metadata.hpp"
 #include "protocol/model/stored_types.hpp"
@@ -103,6 +104,8 @@ status check_definitions(const agent_config& config) {
     auto fault = one.id.empty() && one.name.empty()
                      ? std::string("CheckID missing")
                      : check_fault(one, config);
+    if (auto ok = model::require_tagged_service(one); !ok)
+      fault = ok.failure().text;
     if (!fault.empty())
       return fail(errc::bad_input, "Failed to register check '" +
                                        (one.name.empty() ? one.id : one.name) +

@@ -87,7 +87,9 @@ result<model::host_health> local_agent::health() const {
     return checks.failure();
   std::vector<boost::json::value> list;
   for (const auto& check : fields_of(*checks))
-    list.push_back(check.value());
+    if (member_of(member_of(check.value(), "Definition"), "TagsWhenPassing")
+            .is_null())
+      list.push_back(check.value());
   return summarize_health(*services, list);
 }
 

@@ -23,7 +23,7 @@ std::string other_node(const model::local_state& local,
 /// The service of this agent whose checks that one repeats; empty: none.
 std::string repeated_service(const model::local_state& local,
                              const model::local_check& one) {
-  if (one.definition.kind() != "alias")
+  if (one.definition.kind() != "alias" || one.is_tag_check())
     return {};
   auto definition = one.definition.open();
   return other_node(local, definition).empty() ? definition.alias_service
@@ -147,7 +147,7 @@ void core::check_aliases() const {
   for (auto& id : local_.aliases)
     if (auto seen = status_of_alias(id); !local_.stale_aliases.contains(id))
       PRAETOR_ASSERT(!seen ||
-                     seen->status == local_.checks.at(id).record.status);
+                     seen->status == local_.checks.at(id).own_status());
 }
 
 // The node is read on behalf of an alias that names it.

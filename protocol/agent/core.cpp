@@ -10,6 +10,7 @@ core::core(settings rules, std::uint64_t seed)
       local_(settings_.node.name, settings_.scripts), chance_(seed) {}
 
 output core::take_output() {
+  sync_tags();
   // The answer to a look may come at once. Then the catalogue gets an alias
   // with the right status.
   if (out_.looks.empty())
@@ -113,11 +114,15 @@ void core::follow(const model::probe_changes& changes) {
       new_aliases_.erase(id);
       expiries_.by_check.erase(id);
     }
-  for (auto& id : changes.start)
-    if (auto found = local_.checks.find(id);
-        found != local_.checks.end() &&
-        found->second.definition.kind() == "alias")
+  for (auto& id : changes.start) {
+    auto found = local_.checks.find(id);
+    if (found == local_.checks.end())
+      continue;
+    if (found->second.definition.kind() == "alias")
       new_aliases_.insert(id);
+    if (found->second.is_tag_check())
+      warn_about_tag_check(found->second);
+  }
   follow_aliases();
 }
 
@@ -186,6 +191,7 @@ status core::add_check(model::check_definition definition,
     local_.checks.at(id).record.type = type;
   expiries_.by_check.erase(id);
   hold(whose);
+  sync_tags(whose);
   tell(task_kind::check, id, whose);
   keep_check(id, whose);
   follow(*changes);
@@ -199,6 +205,7 @@ bool core::remove_check(const std::string& id, waiter whose) {
   if (!local_.remove_check(id, changes))
     return false;
   hold(whose);
+  sync_tags(whose);
   tell(task_kind::check_removal, id, whose, owner);
   keep_check(id, whose);
   follow(changes);
@@ -247,7 +254,7 @@ void core::set_node(const model::node& node) {
 bool core::merge_proxy(const std::string& id, model::service_proxy merged) {
   auto found = local_.services.find(id);
   PRAETOR_ASSERT(found != local_.services.end());
-  auto& [definition, from_files, own] = found->second;
+  auto& [definition, from_files, own, check_tags] = found->second;
   if (!own)
     own = *definition.service.proxy;
   if (*definition.service.proxy == merged)
@@ -274,9 +281,10 @@ void core::on_status(const std::string& id, const std::string& status,
                      const std::string& output, waiter whose) {
   hold(whose);
   auto found = local_.checks.find(id);
-  auto before = found == local_.checks.end() ? std::string()
-                                             : found->second.record.status;
+  auto before =
+      found == local_.checks.end() ? std::string() : found->second.own_status();
   if (local_.set_status(id, status, output)) {
+    sync_tags(whose);
     // An output alone is not worth a log entry at once. The comparison with the
     // catalogue takes it along after the update interval.
     if (before != status || settings_.update_interval <= span{})

@@ -226,6 +226,10 @@ private:
   void look_at(const std::string& node);
   std::string token_for_node(const std::string& node) const;
 
+  // tagging.cpp
+  void sync_tags(waiter whose = 0);
+  void warn_about_tag_check(const model::local_check& check);
+
   // keeping.cpp
   void keep_service(const std::string& id, waiter whose = 0);
   void keep_check(const std::string& id, waiter whose = 0);

@@ -4,6 +4,7 @@
 #include "protocol/agent/core.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/health/check.hpp"
+#include "protocol/model/local_tags.hpp"
 
 #include <algorithm>
 
@@ -17,7 +18,7 @@ bool has_ttl(const model::local_check& one) {
 model::kept_check kept_form(const model::local_check& one) {
   model::kept_check kept{one.definition.open(), one.record.type, "", ""};
   // Probes find out anew; a TTL check has only its client's last word.
-  if (has_ttl(one)) {
+  if (has_ttl(one) && !one.is_tag_check()) {
     kept.status = one.record.status;
     kept.output = one.record.output;
   }
@@ -29,6 +30,7 @@ model::kept_check kept_form(const model::local_check& one) {
 bool is_told(const model::kept_check& kept,
              const model::kept_expiries& expiries, std::uint64_t wall_ms) {
   if (!model::check_status::is_known(kept.status) ||
+      !kept.definition.tags_when_passing.empty() ||
       std::string_view(model::kind_of(kept.definition)) != "ttl")
     return false;
   auto found = expiries.by_check.find(kept.definition.id);
@@ -52,6 +54,8 @@ void core::keep_service(const std::string& id, waiter whose) {
     return save({no_service{id}, whose});
   auto definition = found->second.definition;
   definition.checks.clear(); // each has its own file
+  definition.service.tags = model::without_check_tags(
+      std::move(definition.service.tags), found->second.check_tags);
   if (found->second.own_proxy)
     definition.service.proxy = *found->second.own_proxy;
   save({std::move(definition), whose});
@@ -69,7 +73,7 @@ void core::keep_check(const std::string& id, waiter whose) {
 bool core::is_renewed(const std::string& id) const {
   auto found = local_.checks.find(id);
   return found != local_.checks.end() && !found->second.from_files &&
-         has_ttl(found->second);
+         has_ttl(found->second) && !found->second.is_tag_check();
 }
 
 void core::on_renewal(const std::string& id, std::uint64_t wall_ms) {
@@ -92,7 +96,7 @@ span core::resume_ttl(const std::string& id, std::uint64_t wall_ms) {
   auto& check = local_.checks.at(id);
   PRAETOR_ASSERT(has_ttl(check));
   auto ttl = std::min(check.definition.ttl(), health::wait_max);
-  if (check.record.status == model::check_status::critical)
+  if (check.own_status() == model::check_status::critical)
     return ttl;
   auto expiry = expiries_.by_check.find(id);
   if (expiry == expiries_.by_check.end()) {

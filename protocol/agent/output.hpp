@@ -89,6 +89,8 @@ struct output {
   std::optional<span> next_comparison;
   /// Call `core::save_expiries` after `expiry_interval`.
   bool expiries_due = false;
+  /// A check has changed the tags of a service.
+  bool tags_changed = false;
 
   bool empty() const { return *this == output{}; }
 

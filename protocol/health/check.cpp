@@ -2,6 +2,7 @@
 
 #include "protocol/base/duration.hpp"
 #include "protocol/health/expectations.hpp"
+#include "protocol/model/local_tags.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -56,6 +57,8 @@ status validate(const model::check_definition& definition) {
     return fail(
         errc::bad_input,
         "FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
+  if (auto ok = model::validate_tag_check(definition); !ok)
+    return ok;
   return validate_expectations(definition);
 }
 

@@ -51,6 +51,7 @@ struct check_definition {
   // Consul does not have these fields; see `has_extensions`.
   std::vector<int> expect_status = {};
   std::string expect_body = {}; // a regular expression
+  std::vector<std::string> tags_when_passing = {};
 
   friend bool operator==(const check_definition&,
                          const check_definition&) = default;
@@ -71,7 +72,8 @@ struct service_definition {
 
 /// Whether the check uses a field that Consul and earlier releases lack.
 inline bool has_extensions(const check_definition& definition) {
-  return !definition.expect_status.empty() || !definition.expect_body.empty();
+  return !definition.expect_status.empty() || !definition.expect_body.empty() ||
+         !definition.tags_when_passing.empty();
 }
 
 /// The kind of the check: "ttl", "http", "tcp", "script", "alias", ... or "" if

@@ -32,8 +32,8 @@ void fields(Archive& a, T& x) {
          args, http, method, header, body, no_redirects, skip_verify,
          server_name, tcp, tcp_tls, udp, grpc, grpc_tls, h2ping, h2ping_tls,
          docker, shell, os_service, ttl, interval, timeout, deregister_after,
-         successes, warnings, failures, output_size, expect_status,
-         expect_body] = x;
+         successes, warnings, failures, output_size, expect_status, expect_body,
+         tags_when_passing] = x;
   in_order(a, id, name, notes, service_id, token, status, alias_node,
            alias_service, args, http, method, header, body, no_redirects,
            skip_verify, server_name, tcp, tcp_tls, udp, grpc, grpc_tls, h2ping,
@@ -64,7 +64,7 @@ void fields(Archive& a, T& x) {
 
 template <class Archive, is_a<check_definition> T>
 void extension_fields(Archive& a, T& x) {
-  in_order(a, x.expect_status, x.expect_body);
+  in_order(a, x.expect_status, x.expect_body, x.tags_when_passing);
 }
 
 template <class T>

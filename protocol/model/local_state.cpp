@@ -2,6 +2,7 @@
 
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/later_json.hpp"
+#include "protocol/model/local_tags.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -181,16 +182,21 @@ void local_state::put_check(const check_definition& definition,
                             const service* owner, bool from_files,
                             probe_changes& changes) {
   PRAETOR_ASSERT(scripts.check(definition, from_files));
-  auto record = make_record(definition, node, owner);
+  local_check made{make_record(definition, node, owner),
+                   packed_definition(definition), from_files};
+  if (!definition.tags_when_passing.empty()) {
+    // An assumed status adds no tag, but the client of a TTL check may report
+    // its first result with the registration.
+    bool is_reported = !from_files && made.definition.kind() == "ttl";
+    made.tag_status = is_reported ? made.record.status : check_status::critical;
+    made.set_result(made.tag_status, "");
+  }
   if (auto old = checks.find(definition.id); old != checks.end()) {
-    record.status = old->second.record.status;
-    record.output = old->second.record.output;
+    made.inherit_result(old->second);
     erase_check(definition.id);
   }
   changes.start.push_back(definition.id);
-  checks_by_service_.emplace(record.service_id, definition.id);
-  local_check made{std::move(record), packed_definition(definition),
-                   from_files};
+  checks_by_service_.emplace(made.record.service_id, definition.id);
   if (made.definition.kind() == "alias") {
     aliases.insert(definition.id);
     stale_aliases.insert(definition.id);
@@ -200,6 +206,10 @@ void local_state::put_check(const check_definition& definition,
   }
   auto added = checks.emplace(definition.id, std::move(made)).first;
   outdate_aliases_of(added->second.record.service_id);
+  if (added->second.is_tag_check()) {
+    tag_checks_by_service_.emplace(definition.service_id, definition.id);
+    retag(definition.service_id);
+  }
 }
 
 // An alias counts the checks of the node, those of its target, and those that
@@ -234,7 +244,10 @@ bool local_state::erase_check(const std::string& id) {
     aliases_with_node.erase(id);
     stale_aliases.erase(id);
   }
+  bool was_tag_check = tag_checks_by_service_.erase({owner, id}) > 0;
   checks.erase(found);
+  if (was_tag_check)
+    retag(owner);
   outdate_aliases_of(owner);
   return true;
 }
@@ -263,29 +276,37 @@ result<probe_changes> local_state::add_service(service_definition definition,
                     [&](auto& check) { return !checks.contains(check.id); });
   if (checks.size() + static_cast<std::size_t>(added) > local_checks_max)
     return limit_error("checks", local_checks_max);
+  if (auto ok = check_tag_limit(id, definition.checks, replace_checks); !ok)
+    return ok.failure();
   probe_changes changes;
   std::vector<std::string> kept;
   for (auto& check : definition.checks) {
     kept.push_back(check.id);
     put_check(check, &definition.service, from_files, changes);
   }
-  for (auto* old : checks_of(id)) {
-    auto check_id = old->record.id;
-    bool named = std::find(kept.begin(), kept.end(), check_id) != kept.end();
-    if (replace_checks && !named) {
-      remove_check(check_id, changes);
-    } else if (!named) {
-      // The checks repeat the service's name and tags, which may be new.
-      auto& record = checks.at(check_id).record;
-      record.service_name = definition.service.name;
-      record.service_tags = definition.service.tags;
-    }
+  if (replace_checks)
+    for (auto* old : checks_of(id))
+      if (auto check_id = old->record.id;
+          std::ranges::find(kept, check_id) == kept.end())
+        remove_check(check_id, changes);
+  if (!from_files)
+    drop_echoed_tags(definition.service);
+  // The checks repeat the service's name and tags, which may be new.
+  for (auto* owned : checks_of(id)) {
+    auto& record = checks.at(owned->record.id).record;
+    record.service_name = definition.service.name;
+    record.service_tags = definition.service.tags;
   }
   unlist_service(id);
   services_by_name_.emplace(definition.service.name, id);
   if (!definition.service.kind.empty())
     proxies.insert(id);
-  services[id] = {std::move(definition), from_files};
+  auto& entry = services[id];
+  if (!entry.check_tags.empty())
+    retagged.try_emplace(id, entry.check_tags);
+  entry = {std::move(definition), from_files};
+  if (!tag_checks_by_service_.empty())
+    retag(id);
   return changes;
 }
 
@@ -319,9 +340,15 @@ result<probe_changes> local_state::add_check(check_definition definition,
   }
   if (!checks.contains(definition.id) && checks.size() >= local_checks_max)
     return limit_error("checks", local_checks_max);
+  if (auto ok = check_tag_limit(definition.service_id, {&definition, 1}, false);
+      !ok)
+    return ok.failure();
   probe_changes changes;
-  // A check that is registered on its own starts with a new status.
-  erase_check(definition.id);
+  // A check that is registered on its own starts with a new status. A tag check
+  // does so only if its client reports one, or else its tags would flap.
+  if (definition.tags_when_passing.empty() ||
+      (definition.ttl > span{} && !definition.status.empty()))
+    erase_check(definition.id);
   put_check(definition, owner, from_files, changes);
   return changes;
 }
@@ -338,14 +365,14 @@ bool local_state::set_status(const std::string& id, const std::string& status,
   auto found = checks.find(id);
   if (found == checks.end())
     return false;
-  auto& record = found->second.record;
+  auto& entry = found->second;
   auto kept = discards_output ? std::string() : output;
-  bool changed = record.status != status || record.output != kept;
-  record.status = status;
-  record.output = std::move(kept);
-  if (!changed)
+  if (entry.own_status() == status && entry.own_output() == kept)
     return false;
-  outdate_aliases_of(record.service_id);
+  entry.set_result(status, kept);
+  if (entry.is_tag_check())
+    retag(entry.record.service_id);
+  outdate_aliases_of(entry.record.service_id);
   if (aliases.contains(id))
     stale_aliases.insert(id);
   return true;
@@ -354,6 +381,11 @@ bool local_state::set_status(const std::string& id, const std::string& status,
 std::vector<const local_check*>
 local_state::checks_of(const std::string& service) const {
   return listed(checks_by_service_, service, checks);
+}
+
+std::vector<const local_check*>
+local_state::tag_checks_of(const std::string& service) const {
+  return listed(tag_checks_by_service_, service, checks);
 }
 
 std::vector<const local_check*>
@@ -411,13 +443,14 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
       return ok.failure();
   for (auto& one : wanted_checks) {
     auto id = one.id.empty() ? one.name : one.id;
-    auto old = checks.find(id);
-    auto status = old == checks.end() ? check{} : old->second.record;
-    bool known = old != checks.end();
     if (auto ok = add(add_check(std::move(one), true)); !ok)
       return ok.failure();
-    if (known)
-      set_status(id, status.status, status.output);
+    // Registering its service again has removed the check from `checks`.
+    if (auto old = before.checks.find(id); old != before.checks.end()) {
+      auto resumed = checks.at(id);
+      resumed.inherit_result(old->second);
+      set_status(id, resumed.own_status(), resumed.own_output());
+    }
   }
   return changes;
 }

@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 
 namespace praetor::model {
 
@@ -20,17 +21,35 @@ namespace praetor::model {
 inline constexpr std::size_t local_services_max = 65'536;
 inline constexpr std::size_t local_checks_max = 65'536;
 
+/// Tags that follow checks, and whether each is present.
+using check_tag_map = std::map<std::string, bool>;
+
 struct local_service {
   service_definition definition;
   bool from_files = false;
   /// The proxy settings as registered, if defaults were merged into them.
   std::optional<service_proxy> own_proxy = {};
+  /// `definition` includes those that are present. Its other tags are static.
+  check_tag_map check_tags = {};
 };
 
 struct local_check {
   check record;                 // as the catalogue should show it
   packed_definition definition; // shared with the prober
   bool from_files = false;
+  /// The real status of a tag check (local_tags.hpp); empty for other checks.
+  std::string tag_status = {};
+
+  bool is_tag_check() const { return !tag_status.empty(); }
+  /// The result as the probe or the client has reported it.
+  const std::string& own_status() const {
+    return is_tag_check() ? tag_status : record.status;
+  }
+  std::string own_output() const;
+  void set_result(const std::string& state, const std::string& output);
+  /// Continues with the result of the check that this one replaces, unless that
+  /// could add a tag for which no probe has passed.
+  void inherit_result(const local_check& former);
 };
 
 /// The checks whose probes must start or stop after a change.
@@ -58,6 +77,9 @@ struct local_state {
   /// The aliases whose status may be out of date, as something here has
   /// changed. Whoever brings one up to date takes it out.
   std::set<std::string> stale_aliases;
+  /// The former `check_tags` of services whose tags may have changed, by ID.
+  /// The agent's core removes the entries when it updates the catalog.
+  std::map<std::string, check_tag_map> retagged;
 
   /// Adds or replaces a service with the checks that came with it. Its other
   /// checks stay, unless `replace_checks`. A check that is registered again
@@ -86,8 +108,18 @@ struct local_state {
   std::vector<const local_check*>
   checks_around(const std::set<std::string>& ids) const;
   std::vector<const local_service*> instances_of(const std::string& name) const;
+  std::vector<const local_check*>
+  tag_checks_of(const std::string& service) const;
 
 private:
+  // local_tags.cpp
+  status check_tag_limit(const std::string& service_id,
+                         std::span<const check_definition> added,
+                         bool replaces_checks) const;
+  void drop_echoed_tags(service& instance) const;
+  /// Updates the tags of the service and its sidecar from the tag checks.
+  void retag(const std::string& service_id);
+
   void put_check(const check_definition& definition, const service* owner,
                  bool from_files, probe_changes& changes);
   bool erase_check(const std::string& id);
@@ -95,6 +127,7 @@ private:
   void outdate_aliases_of(const std::string& service);
 
   std::set<std::pair<std::string, std::string>> checks_by_service_;
+  std::set<std::pair<std::string, std::string>> tag_checks_by_service_;
   std::set<std::pair<std::string, std::string>> services_by_name_;
   std::set<std::pair<std::string, std::string>> aliases_by_target_;
 };

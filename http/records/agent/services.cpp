@@ -35,6 +35,8 @@ model::check with_extensions(const model::local_check& check) {
   auto definition = check.definition.open();
   add("ExpectStatus", definition.expect_status);
   add("ExpectBody", definition.expect_body);
+  add("TagsWhenPassing", definition.tags_when_passing);
+  record.status = check.own_status();
   return record;
 }
 

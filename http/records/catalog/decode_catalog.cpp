@@ -77,7 +77,8 @@ const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
 
 void reject_agent_only_field(json_field& f) {
   for (const auto* name :
-       {"ExpectStatus", "expect_status", "ExpectBody", "expect_body"})
+       {"ExpectStatus", "expect_status", "ExpectBody", "expect_body",
+        "TagsWhenPassing", "tags_when_passing"})
     if (f.is(name) && !f.empty(name))
       f.errors().end(std::string("Invalid field: \"") + name +
                      "\" - no agent runs the checks of the catalog API; "

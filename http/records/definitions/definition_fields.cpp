@@ -84,6 +84,8 @@ field_list check_fields(model::check_definition& check, check_scope scope) {
        &check.failures_before_warning},
       {"failures_before_critical", "FailuresBeforeCritical",
        &check.failures_before_critical},
+      {"tags_when_passing", "TagsWhenPassing", &check.tags_when_passing,
+       api_too},
       {"output_max_size", "OutputMaxSize", &check.output_max_size},
       {"", in_service ? "ProxyHTTP" : "", ignored_string{}},
       {"", in_service ? "ProxyGRPC" : "", ignored_string{}},

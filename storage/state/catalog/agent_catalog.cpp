@@ -1,8 +1,32 @@
 #include "storage/state/catalog/agent_catalog.hpp"
 
+#include "protocol/model/local_tags.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
+#include <algorithm>
+
 namespace praetor::storage {
+namespace {
+
+// The tags of a service with EnableTagOverride: the catalog decides, except for
+// those that follow a check.
+std::vector<std::string> overridden_tags(const model::local_service& local,
+                                         const model::service& known,
+                                         const catalog_table& catalog) {
+  auto tags = known.tags;
+  const auto& own = local.definition.service.tags;
+  // A tag check may have been removed while the agent was stopped or cut off.
+  for (const auto& check : catalog.checks_of_node(known.node))
+    if (check->service_id == known.id ||
+        check->service_id == known.proxy->destination_id)
+      std::erase_if(tags, [&](const auto& tag) {
+        return model::has_added_tag(*check, tag) &&
+               std::ranges::find(own, tag) == own.end();
+      });
+  return model::with_check_tags(std::move(tags), local.check_tags);
+}
+
+} // namespace
 
 agent::repairs repairs_of(const model::local_state& local,
                           const model::node& self,
@@ -16,9 +40,8 @@ agent::repairs repairs_of(const model::local_state& local,
     auto& own = one.definition.service;
     auto known = catalog.service(node, id);
     if (known && own.enable_tag_override && known->tags != own.tags) {
-      found.tags[id] = known->tags;
       auto shown = own;
-      shown.tags = known->tags;
+      shown.tags = found.tags[id] = overridden_tags(one, *known, catalog);
       if (is_same(std::move(shown), *known))
         continue;
     }
