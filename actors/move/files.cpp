@@ -1,12 +1,14 @@
 #include "actors/move/files.hpp"
 
 #include "actors/acl/tokens_file.hpp"
+#include "actors/config/runnable.hpp"
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "http/json/base64.hpp"
 #include "protocol/base/strings.hpp"
 #include "storage/disk/posix_disk.hpp"
 
+#include <algorithm>
 #include <fcntl.h>
 #include <filesystem>
 #include <grp.h>
@@ -16,6 +18,23 @@
 
 namespace praetor::actors::host_move {
 namespace {
+
+std::vector<std::string>
+extended_check_names(const std::vector<model::service_definition>& services,
+                     const std::vector<model::check_definition>& checks) {
+  std::vector<std::string> names;
+  for (const auto& check : checks)
+    if (model::has_extensions(check))
+      names.push_back("check " + (check.id.empty() ? check.name : check.id));
+  for (const auto& definition : services) {
+    auto sidecar = read_sidecar(definition);
+    if (std::ranges::any_of(definition.checks, model::has_extensions) ||
+        (sidecar && *sidecar &&
+         std::ranges::any_of((*sidecar)->checks, model::has_extensions)))
+      names.push_back("service " + definition.service.name);
+  }
+  return names;
+}
 
 bool is_numeric_id(const std::string& name) {
   return name.find_first_not_of("0123456789") == std::string::npos;
@@ -103,11 +122,14 @@ result<agent_files> read_as_current_user(const move_record& record) {
   auto tokens = first_tokens(*config);
   files.agent_token = tokens.agent.empty() ? tokens.user : tokens.agent;
   auto definitions = config->services;
+  auto checks = config->checks;
   if (auto stored = read_consul_agent(config->data_dir)) {
     definitions.insert(definitions.end(), stored->services.begin(),
                        stored->services.end());
     files.problems.insert(files.problems.end(), stored->damaged.begin(),
                           stored->damaged.end());
+    for (const auto& check : stored->checks)
+      checks.push_back(check.definition);
   } else {
     files.problems.push_back(stored.failure().text);
   }
@@ -115,6 +137,7 @@ result<agent_files> read_as_current_user(const move_record& record) {
     const auto& service = definition.service;
     files.service_ids.insert(service.id.empty() ? service.name : service.id);
   }
+  files.extended_checks = extended_check_names(definitions, checks);
   files.config = *std::move(config);
   return files;
 }

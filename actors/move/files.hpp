@@ -15,6 +15,8 @@ struct agent_files {
   gossip::keyring gossip_keys;
   std::string agent_token;
   std::set<std::string> service_ids;
+  /// The checks that have fields which Consul rejects.
+  std::vector<std::string> extended_checks;
   /// Files that the agent could not read, write or decode.
   std::vector<std::string> problems;
 };

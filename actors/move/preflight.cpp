@@ -149,6 +149,11 @@ void check_local_setup(move_context& host) {
                      "the agent's user can use " + files.config.data_dir);
   else
     host.report.reject("files", first_items(files.problems));
+  if (host.options.back && !files.extended_checks.empty())
+    host.report.reject("configuration",
+                       "Consul does not support ExpectStatus, ExpectBody and "
+                       "TagsWhenPassing; remove them from " +
+                           first_items(files.extended_checks));
   if (host.options.back)
     return;
   for (const auto& warning : files.config.warnings)
