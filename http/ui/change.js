@@ -2,6 +2,7 @@
 
 import { bytes_of_base64, size, text_of_bytes } from './format.js';
 import { url } from './parts.js';
+import { tag_result } from './checks.js';
 import { masked } from './private_keys.js';
 
 const SHORT_MAX = 40; // longer values are told by their size
@@ -50,6 +51,9 @@ function check_words(before, after) {
   if ((after || before).Type === 'maintenance')
     return after ? `maintenance enabled: ${after.Notes}` : 'maintenance disabled';
   if (!after) return 'removed';
+  const [was, is] = [before && tag_result(before), tag_result(after)];
+  if (is && was?.state !== is.state)
+    return `tag check ${was ? was.state + ' →' : 'added,'} ${is.state}: ${is.effect}`;
   if (before?.Status === after.Status) return differences(before, after);
   const output = masked(after.Output).trim().split('\n')[0];
   return `${before ? before.Status + ' →' : 'added,'} ${after.Status}${output && ': ' + output}`;
