@@ -56,8 +56,13 @@ instance read_instance(const json::value& entry, bool only_passing,
   out.virtual_address = text_of(
       member_of(member_of(service, "TaggedAddresses"), "virtual"), "Address");
   // Agents report their version since the release that added cluster peering.
+  // On a node without an agent, only newer servers can configure the proxy.
   out.supports_peers =
-      !text_of(member_of(node, "Meta"), "consul-version").empty();
+      !text_of(member_of(node, "Meta"), "consul-version").empty() ||
+      std::ranges::none_of(elements_of(member_of(entry, "Checks")),
+                           [](auto& check) {
+                             return text_of(check, "CheckID") == "serfHealth";
+                           });
   if (from_afar) {
     auto& wan = member_of(member_of(service, "TaggedAddresses"), "wan");
     auto of_node = text_of(member_of(node, "TaggedAddresses"), "wan");
