@@ -31,6 +31,10 @@ struct configuration {
   std::string proof;
   /// The clusters that endpoint_update.hpp can update.
   endpoint_sources sources = {};
+  /// The names and ports of a sidecar's listeners on its registered address.
+  std::vector<std::pair<std::string, int>> own_listeners = {};
+  /// Whether anything else depends on a sidecar's ID, address or node.
+  bool is_instance_specific = false;
 };
 
 /// For a sidecar or a gateway, which need not be registered with an agent.

@@ -1,5 +1,6 @@
 #include "http/xds/from_json.hpp"
 
+#include "http/xds/message_edit.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/schema.hpp"
 #include "http/xds/settings.hpp"
@@ -173,6 +174,16 @@ result<message> from_json(const std::string& type, const json::value& given) {
         return named(field->name, ok.failure());
   }
   return out;
+}
+
+std::string string_in_struct(std::string_view encoded, std::string_view key) {
+  protobuf::reader entries(encoded);
+  while (auto entry = entries.next())
+    if (entry->number == struct_field::fields &&
+        payload_of(entry->payload, protobuf::map_key_field) == key)
+      return payload_of(payload_of(entry->payload, protobuf::map_value_field),
+                        value_field::string_value);
+  return {};
 }
 
 } // namespace praetor::http::xds

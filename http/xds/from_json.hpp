@@ -18,4 +18,7 @@ result<protobuf::message> from_json(const std::string& type,
 /// google.protobuf.Struct.
 protobuf::message struct_of(const boost::json::object& given);
 
+/// A string in an encoded Struct; empty if there is none with this key.
+std::string string_in_struct(std::string_view encoded, std::string_view key);
+
 } // namespace praetor::http::xds

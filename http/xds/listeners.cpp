@@ -269,10 +269,15 @@ enforceable(plan& to, const std::string& service,
   return permissions;
 }
 
+std::string listener_name(const std::string& name, const std::string& address,
+                          int port) {
+  return name + ":" + address + ":" + std::to_string(port);
+}
+
 void add_listener(plan& to, const std::string& name, const std::string& address,
                   int port, direction where, const message& rest,
                   unsigned socket_mode) {
-  auto whole = name + ":" + address + ":" + std::to_string(port);
+  auto whole = listener_name(name, address, port);
   auto bound = bindable_address(address);
   if (!bound)
     return to.complain("failed to add listener: " + whole +

@@ -111,6 +111,10 @@ inline constexpr const char* headers_kb_key = "max_request_headers_kb";
 
 enum class direction { inbound = 1, outbound = 2 };
 
+inline constexpr const char* any_address = "0.0.0.0";
+
+std::string listener_name(const std::string& name, const std::string& address,
+                          int port);
 /// `rest` has the listener's filter chains.
 void add_listener(plan& to, const std::string& name, const std::string& address,
                   int port, direction where, const protobuf::message& rest,

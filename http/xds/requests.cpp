@@ -3,6 +3,7 @@
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/discovery.hpp"
 #include "http/xds/envoy/extensions.hpp"
+#include "http/xds/from_json.hpp"
 #include "http/xds/message_edit.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "protocol/base/uuid.hpp"
@@ -64,6 +65,8 @@ status read_node(std::string_view bytes, request& out) {
       out.node = one->payload;
     else if (one->is_length_delimited() && one->number == envoy::node::cluster)
       out.cluster = one->payload;
+    else if (one->number == envoy::node::metadata)
+      out.node_name = string_in_struct(one->payload, "node_name");
     else if (one->number == envoy::node::user_agent_build_version)
       out.envoy_version = read_build_version(one->payload);
   }

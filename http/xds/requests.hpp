@@ -40,7 +40,8 @@ struct request {
   std::set<std::string> names;        // all it wants, or what it wants more
   std::set<std::string> dropped;      // delta: what it wants no longer
   std::map<std::string, std::string> known; // delta: versions it has already
-  std::string envoy_version; // such as "1.40.0"; in the first request
+  std::string envoy_version;  // such as "1.40.0"; in the first request
+  std::string node_name = {}; // from node.metadata; in the first request
 };
 
 /// `errc::corrupt` for bytes that are none, `errc::too_large` beyond the limit.

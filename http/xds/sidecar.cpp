@@ -24,9 +24,13 @@ namespace {
 constexpr const char* local_cluster = "local_app";
 constexpr const char* public_name = "public_listener";
 
-std::string public_address(const plan& to) {
-  return to.own.config.text(
-      "bind_address", or_else(to.registration.instance.address, "0.0.0.0"));
+void add_inbound_listener(plan& to, const std::string& name, int port,
+                          const message& fields) {
+  if (!to.own.config.value("bind_address").is_string())
+    to.out.own_listeners.emplace_back(name, port);
+  auto address = to.own.config.text(
+      "bind_address", or_else(to.registration.instance.address, any_address));
+  add_listener(to, name, address, port, direction::inbound, fields);
 }
 
 message with_balance(message listener, const settings& how, const char* key) {
@@ -83,8 +87,9 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
                    ? sni_inspection()
                    : message().embed(envoy::listener::listener_filters,
                                      tls_inspector_for_port(port)));
-  add_listener(to, public_name, public_address(to), port, direction::inbound,
-               with_balance(fields, own, "balance_inbound_connections"));
+  add_inbound_listener(
+      to, public_name, port,
+      with_balance(fields, own, "balance_inbound_connections"));
 }
 
 message range_of(const std::string& address, unsigned bits) {
@@ -130,10 +135,12 @@ void add_exposed_paths(plan& to) {
     if (auto& agent = to.mesh.site.address; !agent.empty() && agent != "::1")
       near.embed(envoy::filter_chain_match::source_prefix_ranges,
                  range_of(agent, agent.find(':') == agent.npos ? 32 : 128));
-    if (one.second)
+    if (one.second) {
       chain.embed(envoy::filter_chain::filter_chain_match, near);
-    add_listener(to, name, public_address(to), port, direction::inbound,
-                 message().embed(envoy::listener::filter_chains, chain));
+      to.out.is_instance_specific = true;
+    }
+    add_inbound_listener(
+        to, name, port, message().embed(envoy::listener::filter_chains, chain));
   }
 }
 
@@ -201,10 +208,12 @@ void plan_sidecar(plan& to) {
     return to.fail_closed(fault, "all upstreams are disabled");
   if (auto socket =
           telemetry_socket(to.own.config, to.registration.instance.id);
-      !socket.empty())
+      !socket.empty()) {
+    to.out.is_instance_specific = true;
     add_outbound(to, {.destination_name = "consul-telemetry-collector",
                       .local_bind_socket_path = socket,
                       .config = {R"({"protocol":"grpc"})"}});
+  }
   // Declared upstreams come last, so that their settings of a cluster prevail.
   if (is_transparent(to))
     add_outbound_listener(to);

@@ -96,6 +96,7 @@ inline constexpr int headers_with_underscores_action = 5;
 namespace node {
 inline constexpr int id = 1;
 inline constexpr int cluster = 2;
+inline constexpr int metadata = 3;
 inline constexpr int user_agent_build_version = 8;
 } // namespace node
 

@@ -70,6 +70,8 @@ std::set<std::string_view> selected_names(plan& to,
 }
 
 void apply_patch(plan& to, const property_patch& patch, proxy_budget& budget) {
+  // It may replace the name or the address.
+  to.out.is_instance_specific |= patch.resource_kind == kind::listener;
   auto selected = selected_names(to, patch);
   for (auto& [name, content] : planned(to, patch.resource_kind)) {
     std::optional<bool> is_inbound;
