@@ -30,7 +30,7 @@ feed make_feed(proxy_feeds_ptr self, const std::string& token,
     // A denial is logged once, though the token may be given the right later.
     if (job.failures > 0 &&
         (job.last_error.code != errc::denied || job.is_new_error) &&
-        self->state.warnings.take(self->state.parts->time->now()))
+        self->state.parts->warnings.take(self->state.parts->time->now()))
       log::warn("agent.envoy: failed to query data for proxy configuration, "
                 "will retry: path={} error=\"{}\"",
                 job.name, job.last_error.text);
@@ -38,11 +38,22 @@ feed make_feed(proxy_feeds_ptr self, const std::string& token,
   return {token, {question, log_failure}, self->state.next_number++};
 }
 
+void query_feed_later(proxy_feeds_ptr self, feed& source, span delay) {
+  source.timer = self->state.parts->time->remind(self, delay, at::tick::value,
+                                                 source.number);
+}
+
 void query_feed(proxy_feeds_ptr self, feed& source,
                 void (*done)(proxy_feeds_ptr, feed&,
                              const http::api_response&)) {
   self->state.parts->time->cancel(source.timer);
   api_request query{.target = source.follows.target(), .token = source.token};
+  if (auto& tokens = self->state.parts->tokens) {
+    source.borrowed = tokens->borrow(source.token);
+    if (!source.borrowed) // its streams are about to be closed
+      return query_feed_later(self, source, http::xds::retry_step);
+    query.token = source.borrowed->secret;
+  }
   // The agent's views serve the query, even while no server is reachable.
   query.headers = {
       {"Cache-Control", "must-revalidate, stale-if-error=2147483647"}};
@@ -70,9 +81,31 @@ void begin_check(proxy_feeds_ptr self, const feed_wishes& wishes) {
     query_feed(self, found->second, end_check);
 }
 
+// Whether a failure of a pooled query must not count as its result, which
+// would remove an upstream from many proxies.
+bool is_transient(const feed& source, const http::api_response& response) {
+  auto& known = source.follows.newest();
+  if (response.status == 403) // another datacenter has seen a logout first
+    return known && known->status() == 200 &&
+           response.body.ends_with(model::token_not_found().text);
+  return response.status == 429 ||
+         (response.status == 503 &&
+          response.body.find("rate limit") != std::string::npos);
+}
+
 void on_feed_response(proxy_feeds_ptr self, feed& source,
                       const http::api_response& response) {
+  // The response may reflect permissions that the scope does not have.
+  if (source.borrowed &&
+      !self->state.parts->tokens->is_current(*source.borrowed)) {
+    source.follows.begin_anew();
+    return query_feed(self, source, on_feed_response);
+  }
   report_feed(source.follows.question(), response);
+  if (source.borrowed && is_transient(source, response)) {
+    source.follows.begin_anew();
+    return query_feed_later(self, source, http::xds::retry_step);
+  }
   auto next = source.follows.take(response);
   if (auto& newest = source.follows.newest()) {
     for (auto& [who, call] : next.news ? source.readers : source.newcomers)
@@ -82,8 +115,7 @@ void on_feed_response(proxy_feeds_ptr self, feed& source,
   }
   if (next.pause == span{})
     return query_feed(self, source, on_feed_response);
-  source.timer = self->state.parts->time->remind(
-      self, next.pause, at::tick::value, source.number);
+  query_feed_later(self, source, next.pause);
 }
 
 void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
@@ -98,7 +130,16 @@ void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
                     .first->second;
     self->state.by_number[one.number] = &one;
     one.readers.insert(who);
+    if (auto& known = one.follows.newest();
+        known && self->state.parts->tokens) {
+      self->send(given.who, at::report::value,
+                 feed_news{given.call, question, known});
+      continue;
+    }
     one.newcomers.insert(who);
+    // More attempts would use up `failures_borne` within moments.
+    if (self->state.parts->tokens && one.readers.size() > 1)
+      continue;
     if (one.api.is_pending() && !one.follows.waits())
       continue;
     // The token may have lost its rights since the last answer.

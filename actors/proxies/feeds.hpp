@@ -1,9 +1,11 @@
 #pragma once
 
 // Follows questions to our own HTTP API for the proxies of one loop. Proxies
-// with the same token share a question, its blocking query and its answers.
+// with the same token or scope share a question, its blocking query and its
+// answers.
 
 #include "actors/proxies/log_quota.hpp"
+#include "actors/proxies/token_pool.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/http/own_api.hpp"
 #include "http/xds/inquiry.hpp"
@@ -46,6 +48,10 @@ using proxy_feeds_actor =
 struct proxy_feeds_parts {
   clock* time = nullptr;
   own_api::opener open_api;
+  /// If set, wishes name a scope of this pool instead of a token, and their
+  /// sender verifies the tokens of its streams.
+  std::shared_ptr<token_pool> tokens = {};
+  mutable log_quota warnings = {};
 };
 
 struct proxy_feeds_state {
@@ -61,13 +67,13 @@ struct proxy_feeds_state {
     timer_id timer = {};
     std::set<reader> readers = {};
     std::set<reader> newcomers = {}; // of these, who has no answer yet
+    scoped_token_ptr borrowed = {};  // for the pending query
   };
 
   std::shared_ptr<const proxy_feeds_parts> parts;
   std::map<std::pair<std::string, std::string>, feed> feeds;  // token, question
   std::map<std::pair<std::string, std::string>, feed> checks; // until answered
   std::map<std::uint64_t, feed*> by_number;
-  log_quota warnings;
   std::uint64_t next_number = 1;
 };
 
