@@ -11,7 +11,7 @@
 namespace praetor::actors {
 
 struct proxy_report {
-  std::string id; // of its registration
+  std::string id; // of its registration; NODE/ID for one in the catalog
   std::string address;
   bool is_up_to_date = false;
   std::string refusal;       // why it cannot use its newest configuration
@@ -20,8 +20,25 @@ struct proxy_report {
   friend bool operator==(const proxy_report&, const proxy_report&) = default;
 };
 
+/// A server's streams for proxies that exist only in the catalog.
+struct catalog_proxy_load {
+  std::size_t streams = 0;
+  std::size_t waiting = 0; // for their registration; not among `streams`
+  std::size_t plans = 0;
+  std::size_t share = 0; // 0 if this agent serves no such streams
+};
+
 class proxy_board {
 public:
+  void set_catalog_load(catalog_proxy_load load) {
+    std::lock_guard guard(mutex_);
+    catalog_load_ = load;
+  }
+  catalog_proxy_load catalog_load() const {
+    std::lock_guard guard(mutex_);
+    return catalog_load_;
+  }
+
   /// `stream` is any address that stands for one stream while it lasts.
   void set(const void* stream, proxy_report now) {
     std::lock_guard guard(mutex_);
@@ -77,6 +94,7 @@ private:
   mutable std::mutex mutex_;
   std::map<const void*, proxy_report> all_;
   std::set<std::string> registered_;
+  catalog_proxy_load catalog_load_;
 };
 
 } // namespace praetor::actors

@@ -20,6 +20,7 @@ status proxy_service::open(const agent_config& config, http_service& https) {
   domain_ = config.domain;
   allows_by_default_ = !intentions_deny_by_default(config);
   checks_tokens_ = config.acl.enabled;
+  is_server_ = config.server;
   if (auto ok = open_some(config, false); !ok)
     return ok;
   return open_some(config, true);
@@ -58,17 +59,28 @@ void proxy_service::start(caf::actor_system& system,
   system_ = &system;
   loops_ = std::move(loops);
   sessions_.resize(loops_.size());
-  for (auto& one : loops_) {
-    auto open_api = [&system, where = one] {
+  auto api_of = [&system](http_loop where) -> own_api::opener {
+    return [&system, where] {
       return io::spawn_on(system, where.on, http_session, where.services);
     };
+  };
+  http::xds::proxy_site site{datacenter_, address_, allows_by_default_};
+  site.domain = domain_;
+  site.has_acls = checks_tokens_;
+  catalog_proxies_actor catalog;
+  if (auto& last = loops_.back(); is_server_ && !listeners_.empty())
+    catalog = spawn_catalog_proxies(
+        system, {last.on, last.services, api_of(last), site, board_});
+  for (auto& one : loops_) {
+    auto open_api = api_of(one);
     auto made = std::make_shared<proxy_session_parts>();
     made->time = one.on;
     made->feeds = io::spawn_on(system, one.on, proxy_feeds,
                                std::make_shared<const proxy_feeds_parts>(
                                    proxy_feeds_parts{one.on, open_api}));
-    made->agent = {datacenter_, address_, allows_by_default_};
-    made->agent.domain = domain_;
+    made->agent = site;
+    made->catalog = catalog;
+    made->node_name = one.services->node_context->node_name;
     made->board = board_;
     made->jobs = &one.services->readers->source().jobs;
     made->metrics = one.services->metrics();

@@ -60,6 +60,7 @@ private:
   std::string address_; // of this agent
   bool allows_by_default_ = true;
   bool checks_tokens_ = false;
+  bool is_server_ = false;
 };
 
 } // namespace praetor::actors

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "http/xds/endpoint_update.hpp"
+#include "http/xds/sharing.hpp"
 
 #include <algorithm>
 
@@ -14,41 +15,6 @@ namespace xds = http::xds;
 
 constexpr std::string_view service_path =
     "/envoy.service.discovery.v3.AggregatedDiscoveryService/";
-
-// Envoy keeps its last configuration, and reconnects at least every 30 s.
-constexpr job_kind xds_stream_job{
-    .name = "xds-stream",
-    .problem = "A proxy gets no new intentions or certificates",
-    .advice = "Correct the proxy's registration, or stop the proxy.",
-    .level = health::severity::error,
-    .grace = {},
-    .expiry = std::chrono::seconds(45)};
-
-// A client without a token can name any proxy, so only a registered proxy
-// that has no other stream is reported.
-void report_ended_stream(const proxy_session_parts& parts,
-                         const proxy_stream& stream, grpc_code code,
-                         const std::string& cause) {
-  bool is_denied = code == grpc_code::unauthenticated ||
-                   code == grpc_code::permission_denied;
-  if (cause.find("primary-dc-down") != std::string::npos)
-    return; // the token is not at fault, and the job "rpc" reports the outage
-  if (!parts.jobs || !stream.is_proxy || code == grpc_code::ok ||
-      (!is_denied && stream.proof.empty()) ||
-      !parts.board->is_disconnected(stream.client))
-    return;
-  auto job = xds_stream_job;
-  if (is_denied)
-    job.advice = "Restart the proxy with a token that has service:write on its "
-                 "service. To create one, run: praetor acl token create "
-                 "-service-identity=SERVICE";
-  parts.jobs->fail(job,
-                   (is_denied
-                        ? "the ACL token of " + stream.client + " was rejected"
-                        : "failed to configure " + stream.client) +
-                       ": " + cause,
-                   stream.client);
-}
 
 void flush(proxy_session_ptr self) {
   auto& state = self->state;
@@ -105,6 +71,10 @@ void wish(proxy_session_ptr self, std::int32_t call,
 void forget(proxy_session_ptr self, std::int32_t call,
             const proxy_stream& one) {
   wish(self, call, {}, one.known.questions());
+  if (one.is_in_catalog)
+    self->send(self->state.parts->catalog, at::unwatch::value,
+               catalog_subscription{caf::actor_cast<catalog_reader_actor>(self),
+                                    call});
   self->state.parts->board->erase(&one);
 }
 
@@ -129,11 +99,20 @@ void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
   auto found = state.calls.find(call);
   if (found == state.calls.end())
     return;
-  if (code != grpc_code::ok && (!found->second.proof.empty() || may_warn(self)))
+  // Pods come and go, and thousands may move at once.
+  bool is_routine =
+      found->second.is_in_catalog &&
+      (code == grpc_code::resource_exhausted || code == grpc_code::not_found);
+  if (is_routine)
+    log::debug("agent.envoy: closed a stream: proxy={} reason=\"{}\"",
+               found->second.client, why);
+  else if (code != grpc_code::ok &&
+           (!found->second.proof.empty() || may_warn(self)))
     log::warn("agent.envoy: failed to configure proxy: proxy={} error=\"{}\"",
               found->second.client, why);
   forget(self, call, found->second);
-  report_ended_stream(*state.parts, found->second, code, why);
+  report_ended_stream(state.parts->jobs, *state.parts->board, found->second,
+                      code, why);
   state.calls.erase(found);
   state.connection->finish(call, code, why);
   await_silence(self);
@@ -142,19 +121,14 @@ void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
 // Ends a call with the status that corresponds to a response of the HTTP API.
 void end_call(proxy_session_ptr self, std::int32_t call,
               const xds::answer& refusal) {
-  auto& why = refusal.body();
-  auto code = refusal.status() == 404   ? grpc_code::not_found
-              : refusal.status() != 403 ? grpc_code::invalid_argument
-              : why.find("ACL not found") != why.npos
-                  ? grpc_code::unauthenticated
-                  : grpc_code::permission_denied;
-  end_call(self, call, code, why);
+  end_call(self, call, refusal_code(refusal), refusal.body());
 }
 
 // -- authorization ------------------------------------------------------------
 
 bool needs_checks(proxy_session_ptr self, const proxy_stream& stream) {
-  return self->state.parts->checks_tokens && !stream.proof.empty();
+  return self->state.parts->checks_tokens && !stream.proof.empty() &&
+         !stream.is_in_catalog;
 }
 
 void check_token(proxy_session_ptr self, std::int32_t call,
@@ -238,6 +212,12 @@ void on_checked(proxy_session_ptr self, std::int32_t call, proxy_stream& stream,
     send_news(self, call, stream, true);
 }
 
+void set_fault(proxy_stream& stream, const std::string& fault) {
+  if (std::exchange(stream.fault, fault) != fault && !fault.empty())
+    log::error("agent.envoy: Failed to apply a setting: proxy={} error=\"{}\"",
+               stream.client, fault);
+}
+
 // Only a proxy that is registered here, with a token that may speak for its
 // service, gets anything.
 void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
@@ -259,16 +239,11 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
     return;
   if (made->proof.empty() && round.denial)
     return end_call(self, call, *round.denial);
-  if (auto* jobs = self->state.parts->jobs;
-      jobs && one.is_proxy && one.proof.empty())
-    jobs->succeed(xds_stream_job, one.client);
+  report_configured_stream(self->state.parts->jobs, one);
   one.proof = std::move(made->proof);
   if (needs_checks(self, one))
     check_later(self);
-  if (std::exchange(one.fault, made->fault) != made->fault &&
-      !one.fault.empty())
-    log::error("agent.envoy: Failed to apply a setting: proxy={} error=\"{}\"",
-               one.client, one.fault);
+  set_fault(one, made->fault);
   one.sources = std::move(made->sources);
   one.offered =
       std::make_shared<const xds::resource_set>(std::move(made->resources));
@@ -303,6 +278,28 @@ void on_feed(proxy_session_ptr self, const feed_news& news) {
   flush(self);
 }
 
+void on_catalog_update(proxy_session_ptr self, const catalog_update& update) {
+  auto found = self->state.calls.find(update.call);
+  if (found == self->state.calls.end())
+    return;
+  auto& stream = found->second;
+  if (!update.plan) {
+    end_call(self, update.call, update.code, update.cause);
+  } else if (!update.plan->is_replaced) {
+    auto& planned = update.plan->content;
+    stream.proof = planned.proof;
+    set_fault(stream, planned.fault);
+    if (update.address.empty())
+      stream.told.offer({update.plan, &planned.resources});
+    else
+      stream.told.offer(std::make_shared<const xds::resource_set>(
+          with_address(planned, update.address)));
+    send_news(self, update.call, stream);
+  }
+  charge_stranger(self); // it can only have become less
+  flush(self);
+}
+
 // -- what the proxy says ------------------------------------------------------
 
 void on_opened(proxy_session_ptr self, const grpc_connection::event& given) {
@@ -329,44 +326,19 @@ void report(const proxy_stream& from, const xds::request& said) {
                from.client, said.type, *said.refusal);
 }
 
-// Proxies ask for everything that concerns them. Who names listeners at once
-// wants to call services.
-status begin(proxy_stream& from, const xds::request& said) {
-  from.is_proxy = from.told.names(xds::kind::listener).empty();
-  if (from.is_proxy && said.node.empty())
-    return bad_input(
-        "the first request must contain the proxy's service ID in node.id");
-  if (said.node.size() > proxy_id_bytes_max)
-    return bad_input("node.id exceeds the limit of " +
-                     std::to_string(proxy_id_bytes_max) + " bytes");
-  from.has_begun = true;
-  from.client = said.node;
-  from.envoy_version = said.envoy_version;
-  log::debug("agent.envoy: Proxy is connected: proxy={}", from.client);
-  return {};
-}
-
-// About the memory that the conversation needs to remember a request.
-std::size_t named_bytes_of(const xds::request& request) {
-  constexpr std::size_t node_bytes = 80; // of a set; a name is in two of them
-  std::size_t sum = 0;
-  for (auto& name : request.names)
-    sum += 2 * (node_bytes + name.size());
-  for (auto& [name, version] : request.known)
-    sum += 2 * (node_bytes + name.size() + version.size());
-  return sum;
-}
-
-// Empty, or the limit that the stream's subscriptions exceed.
-std::string excess_of(const proxy_stream& stream) {
-  for (auto what : xds::all_kinds) {
-    bool are_services = !stream.is_proxy && what == xds::kind::listener;
-    auto limit = are_services ? xds::called_services_max : xds::names_max;
-    if (stream.told.names(what).size() > limit)
-      return "a stream may subscribe to at most " + std::to_string(limit) +
-             " resources of the type " + std::string(type_of(what));
-  }
-  return {};
+// On a server, the name of another node selects a proxy in the catalog.
+void subscribe_to_catalog(proxy_session_ptr self, std::int32_t call,
+                          proxy_stream& stream, const std::string& node) {
+  auto& parts = *self->state.parts;
+  if (!parts.catalog || !stream.is_proxy || node.empty() ||
+      equals_ignoring_case(node, parts.node_name))
+    return;
+  self->send(parts.catalog, at::watch::value,
+             catalog_subscription{caf::actor_cast<catalog_reader_actor>(self),
+                                  call, stream.token, node, stream.client,
+                                  stream.envoy_version});
+  stream.is_in_catalog = true;
+  stream.client = node + "/" + stream.client;
 }
 
 void on_request(proxy_session_ptr self, const grpc_connection::event& given) {
@@ -387,11 +359,13 @@ void on_request(proxy_session_ptr self, const grpc_connection::event& given) {
   report(from, *said);
   bool is_first = !from.has_begun;
   if (is_first)
-    if (auto ok = begin(from, *said); !ok)
+    if (auto ok = begin_stream(from, *said); !ok)
       return refuse(ok.failure());
   if (auto excess = excess_of(from); !excess.empty())
     return end_call(self, given.call, grpc_code::resource_exhausted, excess);
-  if (is_first || !from.is_proxy)
+  if (is_first)
+    subscribe_to_catalog(self, given.call, from, said->node_name);
+  if ((is_first && !from.is_in_catalog) || !from.is_proxy)
     plan(self, given.call, from);
   else
     send_news(self, given.call, from);
@@ -450,6 +424,9 @@ void on_shutdown(proxy_session_ptr self) {
 
 void on_silence(proxy_session_ptr self) {
   self->state.awaits_silence = false;
+  // In a burst of TLS handshakes, it is the client that waits for this agent.
+  if (self->state.stream->handshake_silence() < proxy_silence_max / 2)
+    return await_silence(self);
   auto& calls = self->state.calls;
   bool asks = std::any_of(calls.begin(), calls.end(),
                           [](auto& one) { return one.second.has_begun; });
@@ -476,6 +453,9 @@ proxy_session(proxy_session_ptr self,
       [=](at::closed) { close(self); },
       [=](at::report, const feed_news& news) { on_feed(self, news); },
       [=](at::report, const grpc_output& out) { on_api_output(self, out); },
+      [=](at::report, const catalog_update& update) {
+        on_catalog_update(self, update);
+      },
       [=](at::tick) { on_check_due(self); },
       [=](at::expire) { on_silence(self); },
       [=](at::stop) { on_shutdown(self); },

@@ -8,21 +8,17 @@
 #include "actors/messages/job_board.hpp"
 #include "actors/messages/proxy_board.hpp"
 #include "actors/metrics/recorder.hpp"
+#include "actors/proxies/catalog_proxies.hpp"
 #include "actors/proxies/feeds.hpp"
+#include "actors/proxies/stream.hpp"
 #include "actors/serving/http/http_session.hpp"
 #include "http/grpc_connection.hpp"
-#include "http/xds/configure.hpp"
-#include "http/xds/conversation.hpp"
 
 namespace praetor::actors {
 
 /// Who connects must ask for something in this time.
 inline constexpr span proxy_silence_max = std::chrono::seconds(10);
 
-/// A stream without traffic ends at most so long after its token is revoked.
-inline constexpr span proxy_check_interval = std::chrono::seconds(5);
-/// The id of a proxy goes into requests and into the log.
-inline constexpr std::size_t proxy_id_bytes_max = 1024;
 /// What a connection may hold of requests before a token is accepted on it:
 /// Envoy's first one is smaller.
 inline constexpr std::size_t stranger_bytes_each = 64 << 10;
@@ -39,6 +35,7 @@ using proxy_session_actor =
                      caf::reacts_to<at::written>, caf::reacts_to<at::closed>,
                      /// A new answer to one of its questions.
                      caf::reacts_to<at::report, feed_news>,
+                     caf::reacts_to<at::report, catalog_update>,
                      caf::reacts_to<at::report, grpc_output>,
                      /// The tokens of its streams are due to be checked.
                      caf::reacts_to<at::tick>,
@@ -61,30 +58,9 @@ struct proxy_session_parts {
   metrics_recorder metrics;
   std::shared_ptr<stranger_costs> strangers =
       std::make_shared<stranger_costs>();
-  grpc_api_actor api; // of the same loop; null in tests
-};
-
-/// One stream of configuration.
-struct proxy_stream {
-  explicit proxy_stream(http::xds::dialect spoken)
-      : spoken(spoken), told(spoken) {}
-
-  http::xds::dialect spoken;
-  std::string token;
-  std::string client; // what it calls itself
-  std::string envoy_version;
-  bool has_begun = false; // its first request has come
-  bool is_proxy = true;   // or a program that calls services itself
-  std::string fault;      // of its settings
-  std::string proof;      // of its configuration, see `configuration::proof`
-  bool is_being_checked = false;
-  std::optional<instant> opened_at; // until its first configuration is ready
-  std::size_t named_bytes = 0;  // of the resources that its requests have named
-  std::set<std::string> closed; // listeners and routes, as last logged
-  http::xds::inquiry known;
-  http::xds::conversation told;
-  std::shared_ptr<const http::xds::resource_set> offered;
-  http::xds::endpoint_sources sources; // empty while `offered` is outdated
+  grpc_api_actor api;            // of the same loop; null in tests
+  catalog_proxies_actor catalog; // null on client agents
+  std::string node_name;
 };
 
 struct proxy_session_state {

@@ -281,6 +281,12 @@ gauge_list collect_gauges(const agent_context& context,
       {"xds.server.streamsUnauthenticated", context.proxies->anonymous()},
       {"xds.server.streams_rejecting", context.proxies->rejecting()},
   };
+  if (auto load = context.proxies->catalog_load(); load.share > 0) {
+    gauges.push_back({"xds.server.idealStreamsMax", load.share});
+    gauges.push_back({"xds.server.plans", load.plans});
+    gauges.push_back({"xds.server.streams_catalog", load.streams});
+    gauges.push_back({"xds.server.streams_waiting", load.waiting});
+  }
   auto state = context.published->state.newest();
   add_state_gauges(*state, context.unix_seconds(), gauges);
   add_member_gauges(lan, gauges);

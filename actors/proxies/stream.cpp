@@ -1,0 +1,102 @@
+#include "actors/proxies/stream.hpp"
+
+#include "actors/base/log_line.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// Envoy keeps its last configuration, and reconnects at least every 30 s.
+constexpr job_kind xds_stream_job{
+    .name = "xds-stream",
+    .problem = "A proxy gets no new intentions or certificates",
+    .advice = "Correct the proxy's registration, or stop the proxy.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = std::chrono::seconds(45)};
+
+} // namespace
+
+void report_configured_stream(job_board* jobs, const proxy_stream& stream) {
+  if (jobs && stream.is_proxy && stream.proof.empty())
+    jobs->succeed(xds_stream_job, stream.client);
+}
+
+// A client without a token can name any proxy, so only a registered proxy
+// that has no other stream is reported.
+void report_ended_stream(job_board* jobs, const proxy_board& board,
+                         const proxy_stream& stream, http::grpc_code code,
+                         const std::string& cause) {
+  const bool is_denied = code == http::grpc_code::unauthenticated ||
+                         code == http::grpc_code::permission_denied;
+  if (cause.find("primary-dc-down") != std::string::npos)
+    return; // the token is not at fault, and the job "rpc" reports the outage
+  if (!jobs || !stream.is_proxy || stream.is_in_catalog ||
+      code == http::grpc_code::ok || (!is_denied && stream.proof.empty()) ||
+      !board.is_disconnected(stream.client))
+    return;
+  auto job = xds_stream_job;
+  if (is_denied)
+    job.advice = "Restart the proxy with a token that has service:write on its "
+                 "service. To create one, run: praetor acl token create "
+                 "-service-identity=SERVICE";
+  jobs->fail(job,
+             (is_denied ? "the ACL token of " + stream.client + " was rejected"
+                        : "failed to configure " + stream.client) +
+                 ": " + cause,
+             stream.client);
+}
+
+// Proxies ask for everything that concerns them. Who names listeners at once
+// wants to call services.
+status begin_stream(proxy_stream& from, const http::xds::request& said) {
+  from.is_proxy = from.told.names(http::xds::kind::listener).empty();
+  if (from.is_proxy && said.node.empty())
+    return bad_input(
+        "the first request must contain the proxy's service ID in node.id");
+  if (said.node.size() > proxy_id_bytes_max)
+    return bad_input("node.id exceeds the limit of " +
+                     std::to_string(proxy_id_bytes_max) + " bytes");
+  if (said.node_name.size() > proxy_id_bytes_max)
+    return bad_input("node.metadata.node_name exceeds the limit of " +
+                     std::to_string(proxy_id_bytes_max) + " bytes");
+  from.has_begun = true;
+  from.client = said.node;
+  from.envoy_version = said.envoy_version;
+  log::debug("agent.envoy: Proxy is connected: proxy={}", from.client);
+  return {};
+}
+
+std::size_t named_bytes_of(const http::xds::request& request) {
+  constexpr std::size_t node_bytes = 80; // of a set; a name is in two of them
+  std::size_t sum = 0;
+  for (const auto& name : request.names)
+    sum += 2 * (node_bytes + name.size());
+  for (const auto& [name, version] : request.known)
+    sum += 2 * (node_bytes + name.size() + version.size());
+  return sum;
+}
+
+std::string excess_of(const proxy_stream& stream) {
+  for (auto what : http::xds::all_kinds) {
+    const bool are_services =
+        !stream.is_proxy && what == http::xds::kind::listener;
+    auto limit =
+        are_services ? http::xds::called_services_max : http::xds::names_max;
+    if (stream.told.names(what).size() > limit)
+      return "a stream may subscribe to at most " + std::to_string(limit) +
+             " resources of the type " + std::string(type_of(what));
+  }
+  return {};
+}
+
+http::grpc_code refusal_code(const http::xds::answer& refusal) {
+  if (refusal.status() == 404)
+    return http::grpc_code::not_found;
+  if (refusal.status() != 403)
+    return http::grpc_code::invalid_argument;
+  return refusal.body().find("ACL not found") != std::string::npos
+             ? http::grpc_code::unauthenticated
+             : http::grpc_code::permission_denied;
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,57 @@
+#pragma once
+
+// The state of one xDS stream in a `proxy_session`, and its limits.
+
+#include "actors/messages/job_board.hpp"
+#include "actors/messages/proxy_board.hpp"
+#include "http/grpc_connection.hpp"
+#include "http/xds/configure.hpp"
+#include "http/xds/conversation.hpp"
+
+namespace praetor::actors {
+
+/// A stream without traffic ends at most so long after its token is revoked.
+inline constexpr span proxy_check_interval = std::chrono::seconds(5);
+/// The id of a proxy goes into requests and into the log.
+inline constexpr std::size_t proxy_id_bytes_max = 1024;
+
+/// One stream of configuration.
+struct proxy_stream {
+  explicit proxy_stream(http::xds::dialect spoken)
+      : spoken(spoken), told(spoken) {}
+
+  http::xds::dialect spoken;
+  std::string token;
+  std::string client; // what it calls itself
+  std::string envoy_version;
+  bool has_begun = false;     // its first request has come
+  bool is_proxy = true;       // or a program that calls services itself
+  bool is_in_catalog = false; // `catalog_proxies` authorizes and plans it
+  std::string fault;          // of its settings
+  std::string proof; // of its configuration, see `configuration::proof`
+  bool is_being_checked = false;
+  std::optional<instant> opened_at; // until its first configuration is ready
+  std::size_t named_bytes = 0;  // of the resources that its requests have named
+  std::set<std::string> closed; // listeners and routes, as last logged
+  http::xds::inquiry known;
+  http::xds::conversation told;
+  std::shared_ptr<const http::xds::resource_set> offered;
+  http::xds::endpoint_sources sources; // empty while `offered` is outdated
+};
+
+/// Takes the client's identity from its first request.
+status begin_stream(proxy_stream& from, const http::xds::request& said);
+/// About the memory that the conversation needs to remember a request.
+std::size_t named_bytes_of(const http::xds::request& request);
+/// Empty, or the limit that the stream's subscriptions exceed.
+std::string excess_of(const proxy_stream& stream);
+/// The status that corresponds to a response of the HTTP API.
+http::grpc_code refusal_code(const http::xds::answer& refusal);
+
+// For proxies that are registered with this agent. `jobs` may be null.
+void report_configured_stream(job_board* jobs, const proxy_stream& stream);
+void report_ended_stream(job_board* jobs, const proxy_board& board,
+                         const proxy_stream& stream, http::grpc_code code,
+                         const std::string& cause);
+
+} // namespace praetor::actors
