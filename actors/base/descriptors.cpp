@@ -22,6 +22,23 @@ std::uint64_t descriptors_max() {
                                                  : descriptors_usual;
 }
 
+void raise_descriptors_max() {
+  // Scripts inherit the limit, and some close every possible descriptor.
+  constexpr rlim_t wanted = 65'536;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted)
+    return;
+  limit.rlim_cur = std::min(limit.rlim_max, wanted);
+  ::setrlimit(RLIMIT_NOFILE,
+              &limit); // `doctor` reports a limit that is too low
+}
+
+bool is_reserved_descriptor(int descriptor) {
+  auto limit = descriptors_max();
+  return static_cast<std::uint64_t>(descriptor) >=
+         limit - std::min(descriptors_of_agent, limit / 4);
+}
+
 std::string few_descriptors(std::uint64_t there,
                             std::uint64_t connections_per_client) {
   auto wanted = std::max(descriptors_usual,

@@ -13,6 +13,13 @@ namespace praetor::actors {
 /// How many this process may have.
 std::uint64_t descriptors_max();
 
+/// Raises the soft limit towards the hard one, as far as the system allows.
+void raise_descriptors_max();
+
+/// Whether a new descriptor is among the last ones, which Raft, gossip and the
+/// HTTP API need. The system always assigns the lowest free number.
+bool is_reserved_descriptor(int descriptor);
+
 /// What to say of that limit when the agent starts; empty: it is enough.
 std::string few_descriptors(std::uint64_t there,
                             std::uint64_t connections_per_client);

@@ -1,5 +1,6 @@
 #include "actors/proxies/service.hpp"
 
+#include "actors/base/descriptors.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/proxies/session.hpp"
@@ -10,6 +11,16 @@
 #include <utility>
 
 namespace praetor::actors {
+namespace {
+
+constexpr job_kind grpc_accept_job{.name = "grpc-connections",
+                                   .problem = "Rejected gRPC connections",
+                                   .advice =
+                                       "Raise the limit that the error names.",
+                                   .expiry = std::chrono::seconds(45),
+                                   .must_recur = true};
+
+} // namespace
 
 status proxy_service::open(const agent_config& config, http_service& https) {
   https_ = &https;
@@ -21,6 +32,8 @@ status proxy_service::open(const agent_config& config, http_service& https) {
   allows_by_default_ = !intentions_deny_by_default(config);
   checks_tokens_ = config.acl.enabled;
   is_server_ = config.server;
+  if (is_server_ && (config.ports.grpc > 0 || config.ports.grpc_tls > 0))
+    raise_descriptors_max(); // each pod has a connection
   if (auto ok = open_some(config, false); !ok)
     return ok;
   return open_some(config, true);
@@ -125,10 +138,18 @@ void proxy_service::on_socket(int socket, std::string peer, bool is_secure) {
 void proxy_service::begin(std::size_t where, int socket,
                           const std::string& peer, bool is_secure) {
   auto ssl = is_secure ? https_->secure_for_grpc()->accept() : nullptr;
-  if ((is_secure && !ssl) || !counts_->add(peer)) {
+  auto reject = [&](const std::string& cause) {
+    parts_[where]->jobs->fail(grpc_accept_job, cause);
+    ::close(socket);
+  };
+  if (is_secure && !ssl) {
     ::close(socket);
     return;
   }
+  if (is_reserved_descriptor(socket))
+    return reject("the limit on open files is almost reached");
+  if (!counts_->add(peer))
+    return reject(peer + " exceeds limits.grpc_max_conns_per_client");
   auto& on = *loops_[where].on;
   auto session = io::spawn_on(*system_, &on, proxy_session, parts_[where]);
   auto stream =
