@@ -38,10 +38,10 @@ status choose_init_or_join(const server_pod& pod, host_setup& setup) {
   if (!secret->contains(key))
     if (auto ok = pod.patch_secret({{key, "true"}}); !ok)
       return ok;
-  auto replicas = pod.read_replicas();
-  if (!replicas)
-    return replicas.failure();
-  auto ok = check_may_found(pod, *replicas, *secret);
+  auto volumes = pod.count_volumes();
+  if (!volumes)
+    return volumes.failure();
+  auto ok = check_may_found(pod, *volumes, *secret);
   setup.is_init = ok.has_value();
   return ok;
 }

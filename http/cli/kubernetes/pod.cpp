@@ -5,6 +5,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include <algorithm>
 #include <charconv>
 
 namespace praetor::http::cli {
@@ -54,6 +55,25 @@ result<std::uint64_t> server_pod::read_replicas() const {
   if (!scale)
     return scale.failure();
   return number_of(member_of(*scale, "spec"), "replicas");
+}
+
+result<std::uint64_t> server_pod::count_volumes() const {
+  constexpr std::string_view prefix = "data-";
+  auto count = read_replicas();
+  if (!count)
+    return count;
+  auto claims = call_kubernetes(
+      *this, "/api/v1",
+      "persistentvolumeclaims?labelSelector=app.kubernetes.io/name%3Dpraetor");
+  if (!claims)
+    return claims.failure();
+  for (const auto& claim : items_of(member_of(*claims, "items"))) {
+    auto name = client::text_at_path(claim, "metadata/name");
+    if (name.starts_with(prefix))
+      if (auto other = ordinal_of(name.substr(prefix.size())))
+        *count = std::max(*count, *other + 1);
+  }
+  return count;
 }
 
 result<secret_data> server_pod::read_secret() const {

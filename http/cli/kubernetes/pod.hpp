@@ -21,6 +21,8 @@ struct server_pod {
   std::optional<std::uint64_t> ordinal_of(std::string_view node) const;
 
   result<std::uint64_t> read_replicas() const;
+  /// The number of pods that run or have left a volume behind.
+  result<std::uint64_t> count_volumes() const;
   result<secret_data> read_secret() const;
   /// Other keys remain. An empty value deletes its key.
   status patch_secret(const secret_data& changes) const;

@@ -6,12 +6,12 @@
 
 namespace praetor::http::cli {
 
-status check_may_found(const server_pod& pod, std::uint64_t replicas,
+status check_may_found(const server_pod& pod, std::uint64_t volumes,
                        const secret_data& secret) {
   const std::string waiting = "waiting for a join token from the leader";
-  if (pod.ordinal != 0 || replicas == 0 || secret.contains(server_token_key))
+  if (pod.ordinal != 0 || volumes == 0 || secret.contains(server_token_key))
     return fail(errc::unavailable, waiting);
-  for (std::uint64_t other = 1; other < replicas; ++other)
+  for (std::uint64_t other = 1; other < volumes; ++other)
     if (!secret.contains(empty_volume_prefix + std::to_string(other)))
       return fail(errc::unavailable, waiting + ", or for " +
                                          pod.name_of(other) +

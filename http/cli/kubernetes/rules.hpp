@@ -14,7 +14,7 @@ inline constexpr const char* empty_volume_prefix = "empty-volume-";
 /// A missing join token does not prove that there is no cluster, since the
 /// Secret may have been replaced. Every pod must also report an empty volume.
 /// The error says what the pod waits for.
-status check_may_found(const server_pod& pod, std::uint64_t replicas,
+status check_may_found(const server_pod& pod, std::uint64_t volumes,
                        const secret_data& secret);
 
 /// `self` is the response of /v1/agent/self, requested after `health`.
