@@ -284,9 +284,14 @@ result<probe_changes> local_state::add_service(service_definition definition,
     kept.push_back(check.id);
     put_check(check, &definition.service, from_files, changes);
   }
+  // A reload leaves what the API has added to a service of a file, such as
+  // maintenance mode.
+  bool is_reload =
+      from_files && services.contains(id) && services.at(id).from_files;
   if (replace_checks)
     for (auto* old : checks_of(id))
       if (auto check_id = old->record.id;
+          (old->from_files || !is_reload) &&
           std::ranges::find(kept, check_id) == kept.end())
         remove_check(check_id, changes);
   if (!from_files)

@@ -358,6 +358,18 @@ TEST_CASE("definitions leave alone what came by the API") {
   CHECK(changes.stop == texts{"f"});
 }
 
+TEST_CASE("a reload retains the separate checks of a configured service") {
+  local_state state("n1");
+  auto separate = ttl_check("f", "f");
+  separate.service_id = "web";
+  define(state, {service_named("web", {ttl_check()})}, {separate});
+  add(state, maintenance_check("web", ""));
+  state.set_status("f", "passing", "");
+  define(state, {service_named("web")}, {separate});
+  CHECK(check_ids(state) == texts{"_service_maintenance:web", "f"});
+  CHECK(state.checks.at("f").record.status == "passing");
+}
+
 TEST_CASE("a fault in the definitions refuses all of them") {
   local_state state("n1");
   define(state, {service_named("a")}, {ttl_check("c", "c")});
