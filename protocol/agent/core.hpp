@@ -27,6 +27,10 @@ namespace praetor::agent {
 /// it (Consul's interval for small clusters).
 inline constexpr span sync_interval = std::chrono::seconds(60);
 
+/// The interval of an agent with tag checks: after a lost command or a restored
+/// snapshot, an outdated tag sends clients to the wrong instance.
+inline constexpr span tag_sync_interval = std::chrono::seconds(10);
+
 /// When a leader or server was found, the second comparison follows after this
 /// time: meanwhile the leader registers the members, and knows less of them.
 inline constexpr span sync_again = std::chrono::seconds(2);
@@ -250,6 +254,7 @@ private:
   output out_;
 
   bool has_leader_ = false;
+  bool uses_tag_interval_ = false;
   progress node_ = progress::none; // done: the catalogue has it or refused it
   std::uint64_t node_command_ = 0;
   std::vector<task> due_; // in order

@@ -35,7 +35,10 @@ void core::on_leader(bool has_leader) {
 
 void core::on_comparison_due() {
   compare();
-  out_.next_comparison = sync_interval;
+  uses_tag_interval_ = std::ranges::any_of(local_.services, [](auto& entry) {
+    return !entry.second.check_tags.empty();
+  });
+  out_.next_comparison = uses_tag_interval_ ? tag_sync_interval : sync_interval;
 }
 
 // Whether the catalogue is about to get the service as it is here.

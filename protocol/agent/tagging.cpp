@@ -15,6 +15,8 @@ void core::sync_tags(waiter whose) {
     if (found == local_.services.end())
       continue;
     const auto& after = found->second.check_tags;
+    if (!after.empty() && !std::exchange(uses_tag_interval_, true))
+      out_.next_comparison = sync_again;
     auto were_present = model::with_check_tags({}, before);
     if (were_present == model::with_check_tags({}, after))
       continue;
