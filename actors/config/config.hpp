@@ -201,6 +201,7 @@ struct performance_settings {
   span rpc_hold_timeout = 7s;       // longer than an election usually takes
   int event_loops = 0;              // 0: one per core
   std::optional<bool> busy_polling; // unset: if there is CPU time to spare
+  bool enable_xds_load_balancing = true;
   friend bool operator==(const performance_settings&,
                          const performance_settings&) = default;
 };

@@ -102,8 +102,6 @@ constexpr setting idle_table[] = {
                 "Consul has removed managed proxies"),
     IDLE_MEMBER("ports.proxy_max_port", config.ports.proxy_max,
                 "Consul has removed managed proxies"),
-    IDLE("performance.enable_xds_load_balancing", false,
-         "xDS sessions are never moved to another server"),
     IDLE("performance.grpc_keepalive_interval", span{}, tcp_decides),
     IDLE("performance.grpc_keepalive_timeout", span{}, tcp_decides),
 

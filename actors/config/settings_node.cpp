@@ -252,6 +252,10 @@ constexpr setting node_table[] = {
           "Whether a busy thread polls for up to 0.3ms before it sleeps, which "
           "lowers latency and costs CPU time. By default it does if there are "
           "several cores and no CPU quota."),
+    FIXED("performance.enable_xds_load_balancing",
+          config.performance.enable_xds_load_balancing,
+          "Limits a server to its share of the proxies without an agent. "
+          "Disable it behind a load balancer."),
     FIXED("performance.event_loops", config.performance.event_loops,
           "Number of threads that serve clients, from 1 to 4. 0 means one per "
           "usable core, up to 4."),

@@ -46,6 +46,7 @@ struct catalog_proxies_parts {
   own_api::opener open_api;
   http::xds::proxy_site site;
   std::shared_ptr<proxy_board> board;
+  bool balances_streams = true;
 };
 
 catalog_proxies_actor spawn_catalog_proxies(caf::actor_system& system,

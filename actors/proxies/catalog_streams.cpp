@@ -287,6 +287,8 @@ void catalog_streams::work() {
 void catalog_streams::update_balance() {
   auto state = services_->readers->newest();
   auto situation = situation_of(services_->readers->source(), state->catalog);
+  if (!parts_->balances_streams)
+    situation.healthy_servers = 1; // whose share is unlimited
   balance_.update(situation, services_->time->now());
   // These streams may have somewhere to go now, or may fit the new share.
   if (std::exchange(healthy_servers_, situation.healthy_servers) !=

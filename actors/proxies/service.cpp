@@ -32,6 +32,7 @@ status proxy_service::open(const agent_config& config, http_service& https) {
   allows_by_default_ = !intentions_deny_by_default(config);
   checks_tokens_ = config.acl.enabled;
   is_server_ = config.server;
+  balances_streams_ = config.performance.enable_xds_load_balancing;
   if (is_server_ && (config.ports.grpc > 0 || config.ports.grpc_tls > 0))
     raise_descriptors_max(); // each pod has a connection
   if (auto ok = open_some(config, false); !ok)
@@ -82,8 +83,9 @@ void proxy_service::start(caf::actor_system& system,
   site.has_acls = checks_tokens_;
   catalog_proxies_actor catalog;
   if (auto& last = loops_.back(); is_server_ && !listeners_.empty())
-    catalog = spawn_catalog_proxies(
-        system, {last.on, last.services, api_of(last), site, board_});
+    catalog =
+        spawn_catalog_proxies(system, {last.on, last.services, api_of(last),
+                                       site, board_, balances_streams_});
   for (auto& one : loops_) {
     auto open_api = api_of(one);
     auto made = std::make_shared<proxy_session_parts>();

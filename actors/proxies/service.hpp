@@ -61,6 +61,7 @@ private:
   bool allows_by_default_ = true;
   bool checks_tokens_ = false;
   bool is_server_ = false;
+  bool balances_streams_ = true;
 };
 
 } // namespace praetor::actors

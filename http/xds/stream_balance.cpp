@@ -43,7 +43,7 @@ stream_balance::verdict stream_balance::admit(const std::string& proxy,
 }
 
 std::size_t stream_balance::to_drain(std::size_t streams) const {
-  // A share moves in 3 s, which is within the default `leave_drain_time`.
+  // These proxies get no updates here, so a whole share moves in 3 s.
   if (is_evacuating_)
     return std::min(streams, stream_share_min + (share() / 12));
   if (situation_.healthy_servers <= 1 || streams <= share())
