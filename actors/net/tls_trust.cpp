@@ -3,6 +3,7 @@
 #include "actors/base/environment.hpp"
 #include "actors/net/tls_stream.hpp"
 #include "http/pki/certificates.hpp"
+#include "http/pki/system_trust.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <openssl/err.h>
@@ -42,21 +43,10 @@ trust_cache& process_trust() {
   return *cache;
 }
 
-std::string system_bundle() {
-  for (auto* path :
-       {"/etc/ssl/certs/ca-certificates.crt",
-        "/etc/pki/tls/certs/ca-bundle.crt", X509_get_default_cert_file()})
-    if (::access(path, R_OK) == 0)
-      return path;
-  return {};
-}
-
 // As in Go and OpenSSL, each variable replaces its own default only.
 trust_files system_trust_files() {
   trust_files files;
-  files.bundle = actors::environment_variable("SSL_CERT_FILE");
-  if (files.bundle.empty())
-    files.bundle = system_bundle();
+  files.bundle = http::system_ca_file();
   std::istringstream list(actors::environment_variable("SSL_CERT_DIR"));
   for (std::string directory; std::getline(list, directory, ':');)
     if (!directory.empty())
@@ -120,7 +110,7 @@ result<trust_store> parse_trust_files(const trust_files& files) {
   for (auto& directory : files.directories)
     add_trusted_directory(**store, directory);
   if (files.uses_system_directory)
-    X509_STORE_load_path(store->get(), X509_get_default_cert_dir());
+    X509_STORE_load_path(store->get(), http::system_ca_directories);
   return store;
 }
 

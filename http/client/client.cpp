@@ -130,6 +130,7 @@ void set_security(CURL* handle, const settings& how) {
     if (!value.empty())
       curl().easy_setopt(handle, option, value.c_str());
   };
+  trust_system_cas(handle);
   curl_blob trusted{const_cast<char*>(how.authorities.data()),
                     how.authorities.size(), CURL_BLOB_COPY};
   if (!how.authorities.empty())

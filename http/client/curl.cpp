@@ -1,5 +1,7 @@
 #include "http/client/curl.hpp"
 
+#include "http/pki/system_trust.hpp"
+
 #include <cstdio>
 #include <cstdlib>
 #include <dlfcn.h>
@@ -59,6 +61,17 @@ curl_library load() {
 const curl_library& curl() {
   static const curl_library library = load();
   return library;
+}
+
+void trust_system_cas(CURL* handle) {
+  auto file = system_ca_file();
+  for (auto option : {CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO})
+    curl().easy_setopt(handle, option, file.empty() ? nullptr : file.c_str());
+  const char* directories = std::getenv("SSL_CERT_DIR");
+  if (!directories || !*directories)
+    directories = system_ca_directories;
+  for (auto option : {CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH})
+    curl().easy_setopt(handle, option, directories);
 }
 
 } // namespace praetor::http::client

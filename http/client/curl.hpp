@@ -41,4 +41,7 @@ struct curl_library {
 /// loader's words.
 const curl_library& curl();
 
+/// Makes the handle verify servers and HTTPS proxies with the system's CAs.
+void trust_system_cas(CURL* handle);
+
 } // namespace praetor::http::client

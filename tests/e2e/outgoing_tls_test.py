@@ -4,7 +4,7 @@
 import os
 import ssl
 
-from node import Node, check, equal, main, test, until
+from node import Node, check, equal, main, run, test, until
 from peers import Certificates, Http2, Web
 
 FOR_CHECKS = {"enable_agent_tls_for_checks": True}
@@ -46,6 +46,17 @@ def directories(binary, home):
         node = Node(binary, config=checks)
         node.environment["SSL_CERT_DIR"] = f"{home}/missing:{trusted}"
         until_all(node.start(), "Status", "passing")
+
+
+@test("commands trust the CAs in SSL_CERT_FILE")
+def command_line(binary, home):
+    certificates = Certificates(home)
+    with Web(certificates) as web:
+        web.body = b"true"
+        command = ["kv", "delete", f"-http-addr={web.url}",
+                   "-tls-server-name=check.test", "key"]
+        equal(run(binary, *command).code, 1)
+        run(binary, *command, SSL_CERT_FILE=str(certificates.authority)).ok()
 
 
 @test("an intermediate CA in ca_file is enough")
