@@ -134,7 +134,12 @@ void loop::stop() {
   if (!thread_.joinable())
     return;
   PRAETOR_ASSERT(!on_thread());
-  stopping_ = true;
+  {
+    // libuv skips a wake-up that looks pending, using an unordered read. On
+    // arm64 that read may precede this store, so the flag needs the lock.
+    std::lock_guard guard(mutex_);
+    stopping_ = true;
+  }
   uv_async_send(&wake_);
   thread_.join();
 }
@@ -165,13 +170,14 @@ void loop::exec_later(caf::resumable* ready) {
 }
 
 void loop::on_wake() {
-  // Read before the inbox is taken, which then has all that came before `stop`.
-  // A `stop` amid this turn wakes the loop for another.
-  bool is_last = stopping_;
+  bool is_last = false;
   std::vector<caf::resumable*> inbox;
   std::vector<std::function<void()>> work;
   {
     std::lock_guard guard(mutex_);
+    // If set, the inbox has all that came before `stop`. A `stop` during this
+    // turn wakes the loop again.
+    is_last = stopping_;
     inbox.swap(inbox_);
     work.swap(work_);
   }
