@@ -1,6 +1,7 @@
 #include "http/cli/record_layout.hpp"
 
 #include "http/json/members.hpp"
+#include "http/json/read.hpp"
 #include "http/message.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/strings.hpp"
@@ -173,7 +174,7 @@ private:
       return from.is_bool() ? from : other(from, "bool", path, false);
     case member_type::integer:
       if (from.is_double())
-        return static_cast<std::int64_t>(from.get_double());
+        return whole_number(from);
       return from.is_number() ? from : other(from, "int", path, 0);
     case member_type::duration:
       return duration(from, path);

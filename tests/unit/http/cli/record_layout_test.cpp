@@ -63,4 +63,10 @@ TEST_CASE("a record in a file must have the types that the API wants") {
   CHECK(fault("[]") == "expected a JSON object, got 'list'");
 }
 
+TEST_CASE("an integer out of range is the same on every architecture") {
+  auto read = read_record(intention_layout, json_of(R"({"DefaultPort":1e30})"));
+  REQUIRE(read);
+  CHECK(compact(member_of(*read, "DefaultPort")) == "-9223372036854775808");
+}
+
 } // namespace record_layout_test
