@@ -19,7 +19,7 @@ std::string real_text(double x) {
     return "NaN";
   if (std::isinf(x))
     return x > 0 ? "+Inf" : "-Inf";
-  char text[512];
+  char text[512] = {}; // atoi needs the terminator that to_chars omits
   auto end =
       std::to_chars(text, text + sizeof text, x, std::chars_format::scientific)
           .ptr;
