@@ -28,6 +28,15 @@ add_project_arguments(
 # starts an actor without arguments.
 add_project_arguments('-U_GLIBCXX_ASSERTIONS', language: 'cpp')
 
+# Servers must compute the same state on every architecture. On arm64, `char`
+# is unsigned by default, and a fused multiply-add rounds differently.
+if host_machine.cpu_family() != 'x86_64'
+  add_project_arguments('-fsigned-char', '-ffp-contract=off', language: 'cpp')
+endif
+if host_machine.cpu_family() == 'aarch64'
+  add_project_arguments('-march=armv8-a+crc', language: 'cpp')
+endif
+
 # A node keeps its code in memory, so it carries none that nothing calls.
 if get_option('optimization') != '0'
   add_project_arguments('-ffunction-sections', '-fdata-sections',

@@ -43,6 +43,18 @@ crc32c_by_processor(std::string_view bytes, std::uint32_t seed) {
     c = __builtin_ia32_crc32qi(c, static_cast<unsigned char>(byte));
   return ~c;
 }
+#elif defined(__aarch64__)
+std::uint32_t crc32c_by_processor(std::string_view bytes, std::uint32_t seed) {
+  auto c = ~seed;
+  for (; bytes.size() >= 8; bytes.remove_prefix(8)) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, bytes.data(), sizeof word);
+    asm("crc32cx %w0, %w0, %x1" : "+r"(c) : "r"(word));
+  }
+  for (char byte : bytes)
+    asm("crc32cb %w0, %w0, %w1" : "+r"(c) : "r"(byte));
+  return ~c;
+}
 #endif
 
 } // namespace
@@ -92,6 +104,8 @@ std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
 #ifdef __x86_64__
   if (__builtin_cpu_supports("sse4.2"))
     return crc32c_by_processor(bytes, seed);
+#elif defined(__aarch64__)
+  return crc32c_by_processor(bytes, seed);
 #endif
   return crc32c_by_tables(bytes, seed);
 }

@@ -116,7 +116,11 @@ void write_agent_stats(json_writer& json, const self_info& info) {
   }
   json.key("runtime");
   json.begin_object();
+#ifdef __aarch64__
+  json.field("arch", "arm64");
+#else
   json.field("arch", "amd64");
+#endif
   json.field("cpu_count", std::to_string(info.cpu_count));
   json.field("goroutines", std::to_string(info.threads));
   json.field("max_procs", std::to_string(info.cpu_count));
