@@ -120,6 +120,13 @@ build_each() {
   meson compile -C build-each -j "$(count_compilers)" praetor >&2
 }
 
+# build_portable ARCHITECTURE [TARGET...]
+build_portable() {
+  install_missing scripts/packages/build scripts/packages/portable || return
+  GLIBC_TUNABLES=glibc.malloc.hugetlb=1 scripts/portable/build.py "$1" \
+    "$(count_compilers)" "${@:2}"
+}
+
 # The one binary; the build directory follows the folder that declares it.
 find_binary() {
   local path

@@ -254,6 +254,16 @@ foreach file : e2e_scripts.split()
   endforeach
 endforeach
 
+# Only in the trees of `scripts/build --portable`.
+if meson.get_external_property('portable', false)
+  foreach name : ['portable_builds', 'release_packages']
+    test(name, find_program('python3'), suite: 'portable', is_parallel: false,
+      args: [meson.current_source_dir() / 'e2e' / name + '.py', '--bin',
+        meson.project_build_root() / 'dist/bin/praetor'],
+      env: e2e_environment, timeout: 3600)
+  endforeach
+endif
+
 # Benchmarks are built when asked for by name, as BUILD/tests/NAME.
 foreach file : found
   if file.startswith('./bench/')

@@ -30,7 +30,8 @@ _Unwind_Reason_Code on_frame(_Unwind_Context* at, void* data) {
 
 } // namespace
 
-// It takes no lock: since glibc 2.35 the unwinder finds its tables without.
+// An unwinder built for glibc 2.35 or later takes no lock. That of the portable
+// build takes the loader's recursive lock on the list of libraries.
 std::size_t walk_interrupted_stack(std::uintptr_t* out, std::size_t max) {
   frame_walk so_far{out, max};
   sigjmp_buf here;

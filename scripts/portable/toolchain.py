@@ -1,0 +1,219 @@
+"""Prepares compilers and libraries that target glibc 2.28.
+
+The compiler and the static libraries are those of Debian 12, as in the native
+build. Debian's shared libraries need a newer glibc, so they are replaced with
+those of conda-forge, or compiled here.
+"""
+
+import fcntl
+import hashlib
+import json
+import os
+import shlex
+import shutil
+from pathlib import Path
+
+from debian import Archive, output, run
+
+HERE = Path(__file__).resolve().parent
+GLIBC = "2.28"
+CONDA_PLATFORMS = {"x86_64": "linux-64", "aarch64": "linux-aarch64"}
+CONDA_PACKAGES = [
+    "libgcc=16.2.0",
+    "libnghttp2=1.68.1",
+    "libstdcxx=16.2.0",
+    "libzlib=1.3.2",
+    "openssl=3.6.5",
+    "yaml=0.2.5",
+    "zlib=1.3.2",
+]
+DEBIAN_PACKAGES = [
+    "doctest-dev",
+    "libboost-json1.81-dev",
+    "libboost1.81-dev",
+    "libcaf-dev",
+    "libfmt-dev",
+    "libre2-dev",
+    "libspdlog-dev",
+    "libuv1-dev",
+]
+# The flags of each library that Meson asks pkg-config for.
+PKG_CONFIG = {
+    "libcrypto": "Libs: -lcrypto",
+    "libcurl": "Libs: -lcurl",
+    "libnghttp2": "Libs: -lnghttp2",
+    "libssl": "Libs: -lssl",
+    "libuv": "Libs: -luv_a",
+    "re2": "Libs: -lre2",
+    "spdlog": "Libs: -lspdlog\nCflags: -DSPDLOG_COMPILED_LIB",
+    "yaml-0.1": "Libs: -lyaml",
+    "zlib": "Libs: -lz",
+}
+# The curl of conda-forge would add Kerberos, SSH and ICU. praetor passes the
+# location of the CA store with each request.
+CURL_OPTIONS = {
+    "BUILD_CURL_EXE": "OFF",
+    "BUILD_TESTING": "OFF",
+    "CMAKE_C_FLAGS": "-O2 -fstack-protector-strong -D_FORTIFY_SOURCE=2",
+    "CMAKE_SKIP_RPATH": "ON",
+    "CMAKE_SYSTEM_NAME": "Linux",
+    "CURL_CA_BUNDLE": "none",
+    "CURL_CA_PATH": "none",
+    "CURL_DISABLE_NTLM": "ON",
+    "CURL_USE_LIBPSL": "OFF",
+    "CURL_USE_LIBSSH2": "OFF",
+    "CURL_USE_OPENSSL": "ON",
+    # A cross build cannot detect this, and select() fails with many sockets.
+    "HAVE_POLL_FINE": "1",
+    "HTTP_ONLY": "ON",
+    "PICKY_COMPILER": "OFF",
+    "USE_LIBIDN2": "OFF",
+    "USE_NGHTTP2": "ON",
+}
+
+
+def write_script(path: Path, command: str) -> None:
+    path.write_text(f"#!/bin/sh\nexec {command}\n")
+    path.chmod(0o755)
+
+
+def recipe_hash() -> str:
+    files = [Path(__file__), *HERE.glob("compat/**/*.h")]
+    files += HERE.glob("libraries/*")
+    contents = b"".join(file.read_bytes() for file in sorted(files))
+    return hashlib.sha256(contents).hexdigest()
+
+
+class Toolchain:
+    """A directory that does not refer to the checkout that created it."""
+
+    def __init__(self, architecture: str, root: Path) -> None:
+        self.architecture = architecture
+        self.triple = f"{architecture}-linux-gnu"
+        self.root = root
+        self.prefix = root / "conda"
+        self.sysroot = self.prefix / f"{architecture}-conda-linux-gnu/sysroot"
+        self.lib = root / "lib"
+        self.cross_file = root / "meson.ini"
+
+    def prepare(self, jobs: str) -> None:
+        """Starts again after an interruption or a change of the recipe."""
+        self.root.parent.mkdir(parents=True, exist_ok=True)
+        with self.root.with_suffix(".lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            stamp, recipe = self.root / "stamp", recipe_hash()
+            if stamp.exists() and stamp.read_text() == recipe:
+                return
+            shutil.rmtree(self.root, ignore_errors=True)
+            (self.lib / "pkgconfig").mkdir(parents=True)
+            self.fetch_conda()
+            self.fetch_debian()
+            self.write_compilers()
+            self.write_meson_files()
+            self.build_static_libraries(jobs)
+            self.build_curl(jobs)
+            stamp.write_text(recipe)
+
+    def fetch_conda(self) -> None:
+        platform = CONDA_PLATFORMS[self.architecture]
+        # OpenSSL loads its configuration and modules from the prefix. It must
+        # be a path that only root can create on the hosts that run praetor.
+        run(
+            *("env", f"CONDA_OVERRIDE_GLIBC={GLIBC}", "micromamba", "create"),
+            *("--quiet", "--yes", "--no-deps", "--platform", platform),
+            *("--override-channels", "--channel", "conda-forge"),
+            *("--prefix", self.prefix, "--relocate-prefix", "/nonexistent"),
+            f"sysroot_{platform}={GLIBC}",
+            f"kernel-headers_{platform}=4.18.0",
+            *CONDA_PACKAGES,
+        )
+        for library in self.prefix.glob("lib/*.so*"):
+            (self.lib / library.name).symlink_to(library)
+        for file in self.prefix.glob("conda-meta/*.json"):
+            package = json.loads(file.read_text())
+            texts = Path(package["extracted_package_dir"]) / "info/licenses"
+            if texts.exists():
+                shutil.copytree(texts, self.root / "licenses" / package["name"])
+
+    def fetch_debian(self) -> None:
+        archive = Archive(self.architecture, self.root / "apt")
+        versions = archive.unpack(DEBIAN_PACKAGES, self.root / "debian")
+        for library in self.root.glob(f"debian/usr/lib/{self.triple}/*.a"):
+            shutil.copy(library, self.lib)
+        shutil.copytree(HERE / "libraries", self.root / "libraries")
+        archive.upstream_source("actor-framework", self.root / "libraries/caf")
+        versions["curl"] = archive.source("curl", self.root / "curl")
+        for name in "fmtlib", "spdlog":
+            archive.upstream_source(name, self.root / "libraries" / name)
+        (self.root / "versions.json").write_text(json.dumps(versions))
+        shutil.rmtree(archive.state)
+
+    def write_compilers(self) -> None:
+        shutil.copytree(HERE / "compat", self.root / "compat")
+        cxx_headers = [self.root / "compat"]
+        if self.architecture == os.uname().machine:
+            cxx_headers += [Path("/usr/include/c++/12")]
+            cxx_headers += [Path(f"/usr/include/{self.triple}/c++/12")]
+        else:
+            base = Path(f"/usr/{self.triple}/include/c++/12")
+            cxx_headers += [base, base / self.triple]
+        headers = [
+            Path(output(f"{self.triple}-gcc-12", "-print-file-name=include")),
+            self.prefix / "include",
+            self.root / "debian/usr/include",
+            self.root / "curl/include",
+            self.sysroot / "usr/include",
+        ]
+        # Debian's compilers search their own C library before a sysroot.
+        flags = [f"--sysroot={self.sysroot}", "-nostdinc", "-pthread"]
+        flags += [f"-ffile-prefix-map={self.root}=."]
+        for path in self.lib, self.sysroot / "usr/lib64":
+            flags += [f"-B{path}", f"-L{path}"]
+        flags += [f"-Wl,-rpath-link,{self.lib}:{self.sysroot}/lib64"]
+        for name, paths in ("gcc", headers), ("g++", cxx_headers + headers):
+            command = ["ccache", f"{self.triple}-{name}-12", *flags]
+            command += [f"-isystem{path}" for path in paths]
+            write_script(self.root / name, shlex.join(command) + ' "$@"')
+
+    def write_meson_files(self) -> None:
+        for name, flags in PKG_CONFIG.items():
+            (self.lib / f"pkgconfig/{name}.pc").write_text(
+                f"Name: {name}\nDescription: {name}\nVersion: 0\n{flags}\n"
+            )
+        self.cross_file.write_text(f"""\
+[binaries]
+cpp = '{self.root}/g++'
+ar = '{self.triple}-ar'
+strip = '{self.triple}-strip'
+pkgconfig = 'pkg-config'
+
+[properties]
+needs_exe_wrapper = true
+pkg_config_libdir = '{self.lib}/pkgconfig'
+
+[host_machine]
+system = 'linux'
+cpu_family = '{self.architecture}'
+cpu = '{self.architecture}'
+endian = 'little'
+""")
+
+    def build_static_libraries(self, jobs: str) -> None:
+        source = self.root / "libraries"
+        tree = source / "build"
+        run("meson", "setup", "--cross-file", self.cross_file, tree, source)
+        run("ninja", "-C", tree, "-j", jobs)
+        for library in tree.glob("*.a"):
+            shutil.copy(library, self.lib)
+
+    def build_curl(self, jobs: str) -> None:
+        tree = self.root / "curl/build"
+        run(
+            *("cmake", "-G", "Ninja", "-S", tree.parent, "-B", tree),
+            f"-DCMAKE_C_COMPILER={self.root}/gcc",
+            f"-DCMAKE_PREFIX_PATH={self.prefix}",
+            *(f"-D{name}={value}" for name, value in CURL_OPTIONS.items()),
+        )
+        run("ninja", "-C", tree, "-j", jobs)
+        shutil.copy(tree / "lib/libcurl.so", self.lib / "libcurl.so.4")
+        (self.lib / "libcurl.so").symlink_to("libcurl.so.4")
