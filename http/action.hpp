@@ -131,16 +131,22 @@ struct own_rules {
   std::string datacenter;
 };
 
-/// An answer for those alone who may read access control.
-struct told {
-  rendered_ptr answer;
+/// Lists the policy templates, or reads or previews one.
+struct templates {
+  std::string name; // empty: all
+  std::optional<model::template_variables> preview = {};
+};
+/// Which rule decides an access of a token.
+struct explain {
+  std::string accessor; // empty: the token of the request
+  authorization question;
 };
 
 /// How far this datacenter has copied access control from the primary.
 struct replication {};
 
-using request =
-    std::variant<login, authorize, translate, own_rules, told, replication>;
+using request = std::variant<login, authorize, translate, own_rules, templates,
+                             explain, replication>;
 
 } // namespace acl
 

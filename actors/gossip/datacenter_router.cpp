@@ -22,8 +22,20 @@ error no_path() {
 
 // -- the datacenters ---------------------------------------------------------
 
+// A failed server counts, because it can return.
+bool lacks_policy_templates(const gossip::member& server) {
+  constexpr auto feature =
+      static_cast<std::size_t>(gossip::feature_id::policy_templates);
+  return server.status != gossip::member_status::left &&
+         tag(server, gossip::features[feature].tag).empty();
+}
+
 void tell_ways(datacenter_router_ptr self) {
   auto& state = self->state;
+  state.readers->gossip.set_wan_lacks_templates(
+      std::ranges::any_of(state.members, [](const auto& entry) {
+        return lacks_policy_templates(entry.second);
+      }));
   std::map<std::string, server_list> found;
   for (auto& [dc, way] : state.ways)
     found[dc]; // also those that have lost their last server

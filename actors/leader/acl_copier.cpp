@@ -36,7 +36,7 @@ struct record_kind {
   std::size_t batch_size; // small for policies, whose rules can be large
 };
 constexpr record_kind kinds[] = {
-    {"/v1/acl/policies", "/v1/acl/policy/", "ID", "acl-policies",
+    {"/v1/acl/policies?templates", "/v1/acl/policy/", "ID", "acl-policies",
      "replication-acl-policies", 16},
     {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles",
      "replication-acl-roles", 64},
@@ -73,7 +73,7 @@ changes gone(const storage::acl_table& ours, std::size_t which,
     if (!theirs.contains(id))
       found.push_back({remove{what, id, {}, 0}});
   };
-  auto here = ours.all(which == policies ? model::acl_kind::policy
+  auto here = ours.all(which == policies ? model::acl_kind::policy_or_template
                        : which == roles  ? model::acl_kind::role
                                          : model::acl_kind::token);
   for (auto& one : here.policies)
@@ -166,14 +166,24 @@ void propose(acl_copier_ptr self, std::size_t which,
     return done();
   // Servers of the first release could not do the same: the lists are compared
   // again until there is none.
-  if (self->state.readers->gossip.has_older_servers() &&
-      model::is_of_later_release((*all)[next])) {
+  const auto& gossip = self->state.readers->gossip;
+  auto& change = (*all)[next];
+  const bool skips_template =
+      writes_template(change) &&
+      !gossip.allows(model::feature_id::policy_templates);
+  if (skips_template ||
+      (gossip.has_older_servers() && model::is_of_later_release(change))) {
     self->state.copies[which].index = 0;
     self->state.readers->jobs.fail(
         skipped_acls_job, "they need a feature that is not enabled here yet");
-    return propose(self, which, all, next + 1, done);
+    const auto* put = std::get_if<model::acl_policy_put>(&change.what);
+    if (!skips_template || !put->must_exist)
+      return propose(self, which, all, next + 1, done);
+    // Without the outdated template, the primary resolves its tokens.
+    change = {model::acl_remove{
+        model::acl_remove::kind::policy, put->policy.id, {}, 0}};
   }
-  auto write = admit_copy(self->state, which, (*all)[next]);
+  auto write = admit_copy(self->state, which, change);
   if (!write) {
     note_failure(self, which, write.failure());
     return done();
@@ -246,7 +256,9 @@ void fetch_batch(acl_copier_ptr self, std::size_t which) {
   auto pending = std::make_shared<std::size_t>(count);
   copy.fetched.resize(count);
   for (std::size_t slot = 0; slot < count; ++slot) {
-    ask_primary(self, kinds[which].one + copy.wanted.front(),
+    ask_primary(self,
+                kinds[which].one + copy.wanted.front() +
+                    (which == policies ? "?templates" : ""),
                 [=](const http::api_response& response) {
                   self->state.copies[which].fetched[slot] = response;
                   if (--*pending == 0)

@@ -46,6 +46,15 @@ public:
     return !allows(gossip::feature_id::later_records);
   }
 
+  void set_wan_lacks_templates(bool lacks) {
+    wan_lacks_templates_.store(lacks, std::memory_order_relaxed);
+  }
+  /// True if a server in the WAN pool does not know custom policy templates. It
+  /// would replicate their tokens, but ignore their deny rules.
+  bool wan_lacks_templates() const {
+    return wan_lacks_templates_.load(std::memory_order_relaxed);
+  }
+
   void set_enforces_agent_tokens(bool enforces) {
     enforces_agent_tokens_.store(enforces, std::memory_order_relaxed);
   }
@@ -60,6 +69,7 @@ private:
       std::make_shared<const std::vector<std::string>>()};
   std::atomic<unsigned> blocked_features_{0};
   std::atomic<bool> enforces_agent_tokens_{false};
+  std::atomic<bool> wan_lacks_templates_{false};
 };
 
 } // namespace praetor::actors

@@ -6,6 +6,7 @@
 #include "actors/leader/acl_housekeeper.hpp"
 #include "actors/probes/http_probe.hpp"
 #include "actors/serving/api_caller.hpp"
+#include "storage/state/acl/template_links.hpp"
 
 #include <caf/send.hpp>
 
@@ -94,8 +95,10 @@ void node_access::spawn(caf::actor_system& system,
                          const std::string& secret) mutable {
       auto newest = reader.newest();
       std::string_view wanted = secret;
-      return newest->acl.token_of_secret(
-                 wanted.empty() ? model::anonymous_secret : wanted) != nullptr;
+      auto token = newest->acl.token_of_secret(
+          wanted.empty() ? model::anonymous_secret : wanted);
+      // A token can be replicated before its templates.
+      return token && has_all_templates(newest->acl, *token);
     };
   if (!rules.asks_others)
     rules.first_records = [secret = first_management_secret(config)] {

@@ -1,5 +1,6 @@
 // Commands for the log, and what access control answers beside its records.
 
+#include "actors/acl/explain_access.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/admission.hpp"
@@ -9,9 +10,12 @@
 #include "actors/writes/mesh_writes.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/records/acl/render_acl.hpp"
+#include "http/records/acl/templated_policies.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "storage/state/acl/template_writes.hpp"
 #include "storage/state/kv/tree_reads.hpp"
 #include "storage/state/migration/mirrored_hosts.hpp"
 #include "storage/state/migration/record.hpp"
@@ -133,9 +137,17 @@ struct acl_service {
       to.answer(http::render_translation(x.rules));
   }
 
-  void operator()(const http::acl::told& x) const {
+  void operator()(const http::acl::templates& x) const {
+    if (!may_read())
+      return;
+    auto stored = with.readers->newest().shared()->acl.custom_templates();
+    to.answer(http::render_templates(x, stored, asked.pretty));
+  }
+
+  void operator()(const http::acl::explain& x) const {
     if (may_read())
-      to.answer(x.answer);
+      to.answer(explain_access(x, asked, with.readers->newest().shared()->acl,
+                               with.access->rules(), to.acl_datacenter()));
   }
 
   void operator()(const http::acl::replication&) const {
@@ -171,8 +183,18 @@ result<proposal> admit_api_write(const open_request& to,
   if (auto* batch = std::get_if<model::transaction>(&write.command))
     if (auto ok = storage::bound_tree_reads(*newest, *batch, who.get()); !ok)
       return ok.failure();
-  if (std::holds_alternative<model::acl_change>(write.command))
+  if (auto* change = std::get_if<model::acl_change>(&write.command)) {
     storage::assign_datacenter(write.command, newest->acl, to.acl_datacenter());
+    // Updates remain possible, because they may revoke permissions.
+    if (writes_template(*change) &&
+        with.readers->source().gossip.wan_lacks_templates() &&
+        !newest->acl.policy_named(
+            std::get<model::acl_policy_put>(change->what).policy.name))
+      return fail(
+          errc::unavailable,
+          "custom policy templates are not available until the servers of all "
+          "datacenters are upgraded (see 'praetor members -wan')");
+  }
   return admit(write.command, {command_origin::api, *newest,
                                with.readers->source().gossip.features(),
                                stamp_of(to, with, write.token),
@@ -226,6 +248,9 @@ void send_write(const open_request& to, const serving_parts& with,
   // A rollback may have begun since `send_home` read the state.
   if (!write && migrating && write.failure() == storage::fenced_write())
     return execute(to, with, std::move(*migrating));
+  if (!write && std::holds_alternative<model::acl_change>(asked.command) &&
+      storage::is_template_request_error(write.failure()))
+    return to.answer(http::error_reply(400, write.failure().text));
   if (!write)
     return conclude_write(to, asked.response, {.failure = write.failure()});
   auto followed = write->followed = leave_for_log(to, with);

@@ -9,6 +9,7 @@
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/acl/acl_checks.hpp"
+#include "storage/state/acl/template_writes.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
 #include "storage/state/mesh/expansions.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -99,6 +100,8 @@ status prepare_acl_record(model::acl_change& change,
   auto* grants = grants_of(change);
   if (grants && !context.features.allows(model::feature_id::current_api))
     templates_to_identities(*grants, std::string(context.datacenter));
+  if (auto ok = storage::prepare_template_write(change, context.state.acl); !ok)
+    return ok;
   return storage::check_acl_change(change, context.state.acl);
 }
 

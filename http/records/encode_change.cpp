@@ -2,6 +2,7 @@
 
 #include "http/records/mesh/encode_mesh.hpp"
 #include "http/records/operator/encode_operator.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/change_types.hpp"
 
 #include <algorithm>
@@ -83,8 +84,10 @@ void write_grants(json_writer& json, const model::acl_grants& x) {
   write_names(json, "NodeIdentities", nodes);
   std::vector<std::string> templates;
   for (auto& link : x.templates)
-    templates.push_back(link.name +
-                        (link.variables ? ":" + link.variables->name : ""));
+    templates.push_back(
+        model::is_custom_template(link.name)
+            ? link_label(link)
+            : link.name + (link.variables ? ":" + link.variables->name : ""));
   if (!templates.empty())
     write_names(json, "TemplatedPolicies", templates);
 }
@@ -127,6 +130,10 @@ void write_shown(json_writer& json, const model::acl_binding_rule& x) {
     json.key("BindVars");
     json.begin_object();
     json.field("name", x.bind_variables->name);
+    for (const auto& [name, value] : x.bind_variables->others) {
+      json.key_text(name);
+      json.string(value);
+    }
     json.end_object();
   }
   json.end_object();

@@ -13,7 +13,6 @@ namespace {
 
 using model::acl_kind;
 using model::acl_selector;
-using model::query_kind;
 
 // The list of those that a parameter ties to another record.
 action
@@ -59,21 +58,6 @@ action expanded(const call& c, action asked) {
 }
 
 // -- writes ------------------------------------------------------------------
-
-// Answers with the record as it is then.
-template <class Change>
-write_action write_and_show(const call& c, Change&& change, acl_kind kind,
-                            std::string name) {
-  auto out = make_write(c, std::forward<Change>(change));
-  read_action shown;
-  shown.query.kind = query_kind::acl_record;
-  shown.query.acl = kind;
-  shown.query.name = std::move(name);
-  shown.pretty = out.response.pretty;
-  shown.is_allowed = true;
-  out.response.shows = std::make_shared<const read_action>(std::move(shown));
-  return out;
-}
 
 // Takes the id of the path into a record that may name it, too; false when
 // they differ.
@@ -189,13 +173,19 @@ action acl_own_token(const call& c) {
 // -- policies and roles
 // --------------------------------------------------------
 
+// Secondary datacenters replicate custom templates with the policies.
+acl_kind policy_kind(const call& c) {
+  return c.from.has_query("templates") ? acl_kind::policy_or_template
+                                       : acl_kind::policy;
+}
+
 action acl_policies(const call& c) {
-  return read_list(c, acl_kind::policy);
+  return read_list(c, policy_kind(c));
 }
 
 action acl_policy(const call& c) {
   if (c.from.verb == method::get)
-    return read_one(c, acl_kind::policy, c.rest, "Missing policy ID");
+    return read_one(c, policy_kind(c), c.rest, "Missing policy ID");
   if (c.from.verb == method::delete_)
     return remove(c, model::acl_remove::kind::policy, "Missing policy ID");
   auto given = read_acl_policy(c.from.body);
@@ -206,6 +196,8 @@ action acl_policy(const call& c) {
   if (!take_id(c, given->id))
     return differs("Policy ID");
   auto change = model::put_policy(*std::move(given), !c.rest.empty());
+  if (is_template_record(change.policy))
+    change.policy.modified = 0; // so that the name is rejected
   if (c.rest.empty())
     change.policy.id = c.node.make_id();
   auto id = change.policy.id;

@@ -34,6 +34,21 @@ write_action make_write(const call& c, Change&& change) {
   return write_of(c, model::acl_change{std::forward<Change>(change)});
 }
 
+/// Answers with the record as it is then.
+template <class Change>
+write_action write_and_show(const call& c, Change&& change,
+                            model::acl_kind kind, std::string name) {
+  auto out = make_write(c, std::forward<Change>(change));
+  read_action shown;
+  shown.query.kind = model::query_kind::acl_record;
+  shown.query.acl = kind;
+  shown.query.name = std::move(name);
+  shown.pretty = out.response.pretty;
+  shown.is_allowed = true;
+  out.response.shows = std::make_shared<const read_action>(std::move(shown));
+  return out;
+}
+
 inline action remove(const call& c, model::acl_remove::kind what,
                      const char* missing) {
   if (c.rest.empty())

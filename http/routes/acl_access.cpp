@@ -3,6 +3,7 @@
 
 #include "http/json/write.hpp"
 #include "http/records/acl/decode_acl.hpp"
+#include "http/records/acl/explanation.hpp"
 #include "http/records/acl/render_acl.hpp"
 #include "http/routes/acl.hpp"
 #include "http/routes/acl_row.hpp"
@@ -84,6 +85,24 @@ action acl_authorize(const call& c) {
   return acl_action{acl::authorize{*std::move(given)}, {}, pretty(c)};
 }
 
+action acl_explain(const call& c) {
+  auto value = [&](const char* name) {
+    return std::string(c.from.query_value(name));
+  };
+  acl::explain request{value("accessor"),
+                       {value("resource"), value("name"), value("access")}};
+  // A script with an unset variable must not get its own token explained.
+  if (c.from.has_query("accessor") && request.accessor.empty())
+    return bad_request("Missing token ID in ?accessor");
+  if (auto fault = authorization_fault(request.question); !fault.empty())
+    return bad_request(fault);
+  auto question = question_of(request.question);
+  if (static_cast<std::size_t>(question.what) >= model::named_resources &&
+      !question.name.empty())
+    return bad_request("The resource " + value("resource") + " has no names");
+  return acl_action{std::move(request), {}, pretty(c)};
+}
+
 action acl_own_rules(const call& c) {
   if (!c.node.copies_acl)
     if (auto other = other_datacenter(c.node.primary_datacenter, c.node))
@@ -152,6 +171,9 @@ constexpr auto acl_access_rows = std::to_array({
             "Create a legacy token"),
     acl_row("/v1/acl/destroy/{name}", acl_legacy_destroy, preset::acl_api,
             "PUT", "Delete a legacy token", "boolean"),
+    route("/v1/acl/explain", acl_explain, preset::acl_api,
+          {{"GET", "Explain which rule decides an access of a token", "object",
+            "accessor,access,resource,name,dc", "", "401,404"}}),
     acl_row("/v1/acl/info/{name}", acl_legacy_info, preset::acl_api, "GET",
             "Read a legacy token", "array"),
     acl_row("/v1/acl/list", acl_legacy_list, preset::acl_api, "GET",

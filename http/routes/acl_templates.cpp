@@ -1,76 +1,77 @@
 // /v1/acl/templated-policies and /v1/acl/templated-policy/
 
-#include "http/json/read.hpp"
-#include "http/records/acl/encode_acl.hpp"
 #include "http/records/acl/templated_policies.hpp"
 #include "http/routes/acl.hpp"
 #include "http/routes/acl_row.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 
 namespace praetor::http::routes {
 namespace {
 
-using model::policy_template;
+constexpr const char* missing_template_name = "Missing templated policy Name";
 
-// The answer for those who may read access control.
-action tell(const call& c, std::string body) {
-  return acl_action{
-      acl::told{json_reply(std::move(body), pretty(c))}, {}, pretty(c)};
-}
-
-std::variant<const policy_template*, action> template_of(const call& c) {
-  if (c.rest.empty())
-    return bad_request("Missing templated policy Name");
-  if (auto* found = model::find_policy_template(c.rest))
-    return found;
-  return bad_request("Invalid templated policy Name: " + std::string(c.rest));
+action show_template(const call& c, acl::templates request) {
+  if (request.name.empty())
+    return bad_request(missing_template_name);
+  // An invalid request for a built-in template needs no server.
+  if (!model::is_custom_template(request.name))
+    if (auto response = render_templates(request, {}, false);
+        response->status != 200)
+      return reply(response);
+  return acl_action{std::move(request), {}, pretty(c)};
 }
 
 action acl_templates(const call& c) {
-  std::string body;
-  json_writer json(body, pretty(c));
-  json.begin_object();
-  for (auto& one : model::policy_templates()) {
-    json.key_text(one.name);
-    write(json, one);
-  }
-  json.end_object();
-  return tell(c, std::move(body));
+  return acl_action{acl::templates{}, {}, pretty(c)};
+}
+
+action acl_template_put(const call& c) {
+  auto record = read_custom_template(c.from.body);
+  if (!record)
+    return bad_request("Template decoding failed: " + record.failure().text);
+  auto name = c.rest.empty() ? record->name : std::string(c.rest);
+  if (name.empty())
+    return bad_request("Missing TemplateName");
+  if (!record->name.empty() && !model::equal_folded(record->name, name))
+    return bad_request("TemplateName in URL and payload do not match: a "
+                       "template cannot be renamed");
+  record->id = c.node.make_id();
+  record->name = model::template_record_name(name);
+  return write_and_show(c,
+                        model::put_policy(*std::move(record), !c.rest.empty()),
+                        model::acl_kind::custom_template, name);
 }
 
 action acl_template_named(const call& c) {
-  auto found = template_of(c);
-  if (auto* refused = std::get_if<action>(&found))
-    return *refused;
-  std::string body;
-  json_writer json(body, pretty(c));
-  write(json, *std::get<const policy_template*>(found));
-  return tell(c, std::move(body));
+  if (c.from.verb == method::get)
+    return show_template(c, {std::string(c.rest)});
+  if (c.rest.empty())
+    return bad_request(missing_template_name);
+  if (!model::is_custom_template(c.rest))
+    return bad_request("Built-in templates cannot be changed or deleted");
+  if (c.from.verb == method::put)
+    return acl_template_put(c);
+  return make_write(c, model::acl_remove{model::acl_remove::kind::policy,
+                                         model::template_record_name(c.rest),
+                                         c.token, 0});
 }
 
 action acl_template_preview(const call& c) {
-  auto found = template_of(c);
-  if (auto* refused = std::get_if<action>(&found))
-    return *refused;
-  auto& one = *std::get<const policy_template*>(found);
-  auto name = read_template_variable(c.from.body);
-  if (!name)
-    return bad_request("Failed to decode request body: " + name.failure().text);
-  auto policy = synthetic_policy(
-      {std::string(one.name), model::template_variables{*name}});
-  if (!policy)
-    return bad_request(policy.failure().text);
-  std::string body;
-  json_writer json(body, pretty(c));
-  write_acl_policy(json, *policy);
-  return tell(c, std::move(body));
+  auto variables = read_template_variables(c.from.body);
+  if (!variables)
+    return bad_request("Failed to decode request body: " +
+                       variables.failure().text);
+  return show_template(c, {std::string(c.rest), *std::move(variables)});
 }
 
 constexpr auto acl_templates_rows = std::to_array({
     acl_row("/v1/acl/templated-policies", acl_templates, preset::acl_api, "GET",
             "List templated policies"),
+    acl_row("/v1/acl/templated-policy", acl_template_put, preset::acl_api,
+            "PUT", "Create a custom policy template"),
     acl_row("/v1/acl/templated-policy/name/{name}", acl_template_named,
-            preset::acl_api.with(body_class::acl_read), "GET",
-            "Read a templated policy"),
+            preset::acl_api, "GET,PUT,DELETE",
+            "Read, write or delete a policy template"),
     acl_row("/v1/acl/templated-policy/preview/{name}", acl_template_preview,
             preset::acl_api.with(body_class::acl_read), "POST",
             "Preview the rules of a templated policy"),

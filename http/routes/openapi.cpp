@@ -18,6 +18,9 @@ struct parameter {
 
 // Sorted by name; a test of the table finds one that is missing.
 constexpr parameter parameters[] = {
+    {"access", "string", "The access level: read, list, write or write-prefix"},
+    {"accessor", "string",
+     "The accessor ID of a token; the default is the token of the request"},
     {"acquire", "string",
      "Acquire the lock on the key for the session with this ID"},
     {"address", "string", "The Raft address of the server, as IP:port"},
@@ -117,6 +120,7 @@ constexpr parameter parameters[] = {
     {"renew", "flag", "Restart the key's TTL without changing its value"},
     {"replace-existing-checks", "boolean",
      "Remove the service's checks that are not in the request"},
+    {"resource", "string", "The ACL resource, such as key or service"},
     {"seconds", "integer",
      "The duration of the profile in seconds; the default is 30"},
     {"seen-default", "string",

@@ -38,6 +38,8 @@ inline constexpr std::array features = {
             "in a live migration"},
     feature{"enrollment", "ft_en", "enrollment_since",
             "the agent CA, join tokens and hosts of `praetor cluster`"},
+    feature{"policy-templates", "ft_pt", "policy_templates_since",
+            "custom ACL policy templates"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -98,6 +98,8 @@ status acl_gate(command& proposed, feature_set enabled) {
   auto& change = std::get<acl_change>(proposed);
   if (!enabled.allows(feature_id::later_records) && is_of_later_release(change))
     return closed_gate_error();
+  if (!enabled.allows(feature_id::policy_templates) && writes_template(change))
+    return template_gate_closed();
   return pass_acl_gate(change, enabled.allows(feature_id::current_api));
 }
 

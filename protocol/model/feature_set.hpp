@@ -11,7 +11,8 @@ enum class feature_id : std::uint8_t {
   later_records,
   current_api,
   large_restores,
-  enrollment
+  enrollment,
+  policy_templates,
 };
 
 /// The features that all servers have. By default, none is blocked.

@@ -4,6 +4,7 @@
 #include "storage/consul/map_writer.hpp"
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/state.hpp"
+#include "storage/consul/template_export.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -204,7 +205,10 @@ private:
   }
 
   void add_acl() {
-    auto all = [&](model::acl_kind kind) { return from_.acl.all(kind); };
+    if (auto lost = custom_template_losses(from_.acl); !lost.empty())
+      out_.left_out["policy templates and their binding rules"] = lost.size();
+    auto acl = without_custom_templates(from_.acl);
+    auto all = [&](model::acl_kind kind) { return acl.all(kind); };
     using model::acl_kind;
     add_all(consul_kind::acl_token, all(acl_kind::token).tokens);
     add_all(consul_kind::acl_policy, all(acl_kind::policy).policies);

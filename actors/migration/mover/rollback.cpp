@@ -7,6 +7,7 @@
 #include "http/records/mesh/decode_mesh.hpp"
 #include "http/records/mesh/encode_mesh.hpp"
 #include "protocol/base/blake2b.hpp"
+#include "storage/consul/template_export.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/difference.hpp"
 
@@ -218,6 +219,8 @@ status prepare_rollback(mover_round& round, const consul_replica& replica,
   auto losses = export_configuration(round, consul);
   if (!losses)
     return losses.failure();
+  std::ranges::move(custom_template_losses(round.local().acl),
+                    std::back_inserter(*losses));
   if (!losses->empty() && !round.record().force)
     return fail(errc::unsupported,
                 "Consul cannot store " + abridged_names(*losses) +
@@ -278,7 +281,9 @@ status verify_restore(mover_round& round, consul_replica& replica) {
     return snapshot.failure();
   const auto& consul = snapshot->content;
   auto index = round.record().pending_restore;
-  auto missing = unrestored_records(round.local(), consul.made, index);
+  auto exported = round.local();
+  exported.acl = without_custom_templates(exported.acl);
+  auto missing = unrestored_records(exported, consul.made, index);
   if (consul.rollback_marker != index)
     missing = {"the marker of this restore"};
   if (missing.empty())

@@ -3,6 +3,7 @@
 #include "http/json/field_reader.hpp"
 #include "http/records/decode_parts.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/model/acl/acl_custom_template.hpp"
 #include "protocol/model/acl/acl_fields.hpp"
 
 namespace praetor::http {
@@ -15,11 +16,24 @@ constexpr const char* token_type = "structs.ACLToken";
 constexpr const char* hashed_type = "object";
 constexpr const char* method_type = "structs.ACLAuthMethod";
 
+// Names ignore case, like those of all fields. Beyond the limit, a variable is
+// an unknown field.
+bool read_variable_field(json_field& f, model::template_variables& out) {
+  if (f.string("Name", out.name))
+    return true;
+  const auto* value = f.value().if_string();
+  if (!value || value->empty() ||
+      out.others.size() >= model::template_variables_max)
+    return false;
+  out.others[model::fold(f.name())] = std::string(*value);
+  return true;
+}
+
 bool variables(json_field& f, std::string_view name,
                std::optional<model::template_variables>& out) {
   if (f.is(name) && f.value().is_object())
     out.emplace();
-  auto fields = [&](json_field& g) { return g.string("Name", out->name); };
+  auto fields = [&](json_field& g) { return read_variable_field(g, *out); };
   return parts::nested_struct(f, name, "structs", "ACLTemplatedPolicyVariables",
                               fields);
 }
@@ -162,19 +176,33 @@ result<role_request> read_acl_role(std::string_view body) {
   return out;
 }
 
-result<std::string> read_template_variable(std::string_view body) {
-  std::string out;
+result<model::acl_policy> read_custom_template(std::string_view body) {
+  model::acl_policy out;
+  // Clients send a template back with the fields that the server derives.
+  auto fields = [&](json_field& f) {
+    return f.string("TemplateName", out.name) ||
+           f.string("Description", out.description) ||
+           f.string("Template", out.rules) || f.skipped("TemplateID") ||
+           f.skipped("Schema") || f.skipped("Variables") || told_before(f);
+  };
+  return parts::read_into(out, body, hashed_type, "", fields);
+}
+
+result<model::template_variables>
+read_template_variables(std::string_view body) {
+  model::template_variables out;
   if (body.empty())
     return out;
   std::optional<model::template_variables> nested;
   auto fields = [&](json_field& f) {
-    return f.string("Name", out) || variables(f, "TemplateVariables", nested);
+    return variables(f, "TemplateVariables", nested) ||
+           read_variable_field(f, out);
   };
   auto ok = parts::read_struct(body, "structs.ACLTemplatedPolicyVariables",
                                "ACLTemplatedPolicyVariables", fields);
   if (!ok)
     return ok.failure();
-  return nested ? nested->name : out;
+  return nested.value_or(out);
 }
 
 result<std::string> read_bootstrap_secret(std::string_view body) {

@@ -31,8 +31,11 @@ struct role_request {
 };
 result<role_request> read_acl_role(std::string_view body);
 
-/// POST /v1/acl/templated-policy/preview/NAME: the name to put in, or nothing.
-result<std::string> read_template_variable(std::string_view body);
+/// POST /v1/acl/templated-policy/preview/NAME.
+result<model::template_variables>
+read_template_variables(std::string_view body);
+/// PUT /v1/acl/templated-policy: the name, description and rules.
+result<model::acl_policy> read_custom_template(std::string_view body);
 
 result<model::acl_binding_rule> read_binding_rule(std::string_view body);
 result<model::acl_auth_method> read_auth_method(std::string_view body);

@@ -104,11 +104,20 @@ private:
   }
 
   // The policies that identities and templates stand for.
-  static void imply(const model::acl_grants& grants,
-                    std::vector<model::acl_policy>& to) {
+  void imply(const model::acl_grants& grants,
+             std::vector<model::acl_policy>& to) {
     auto add = [&](const model::templated_policy& link) {
-      if (auto policy = synthetic_policy(link))
+      auto found = found_.linked_templates.find(link.id);
+      // A token whose templates exceed this size has no permissions.
+      const auto* record = found != found_.linked_templates.end() &&
+                                   rendered_bytes_ <= model::acl_rules_bytes_max
+                               ? found->second.get()
+                               : nullptr;
+      if (auto policy = synthetic_policy(link, record)) {
+        rendered_bytes_ +=
+            record ? policy->rules.size() + policy->description.size() : 0;
         to.push_back(*std::move(policy));
+      }
     };
     for (auto& [name, datacenters] : grants.services)
       add({model::service_template, model::template_variables{name},
@@ -141,6 +150,7 @@ private:
   const read_action& asked_;
   const model::acl_records& found_;
   acl_field_writer fields_;
+  std::size_t rendered_bytes_ = 0; // of custom templates
 };
 
 const char* name_of(acl_kind kind) {
@@ -195,6 +205,8 @@ void write_acl_policy(json_writer& json, const model::acl_policy& one) {
 
 rendered_ptr render_acl(const read_action& asked,
                         const model::acl_records& found, modify_index index) {
+  if (found.kind == acl_kind::custom_template)
+    return render_templates({asked.query.name}, found.policies, asked.pretty);
   bool is_list = asked.query.kind == model::query_kind::acl_list ||
                  found.kind == acl_kind::legacy_token;
   std::string body;

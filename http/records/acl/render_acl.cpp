@@ -4,6 +4,7 @@
 #include "http/json/write.hpp"
 #include "http/pattern.hpp"
 #include "http/records/acl/decode_acl.hpp"
+#include "http/records/acl/explanation.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/permitted.hpp"
@@ -17,37 +18,16 @@ using model::access;
 using model::resource;
 using model::resource_named;
 
-constexpr std::string_view write_prefix = "write-prefix";
-
-access access_named(std::string_view name) {
-  if (model::equal_folded(name, "read"))
-    return access::read;
-  if (model::equal_folded(name, "list"))
-    return access::list;
-  if (model::equal_folded(name, "write"))
-    return access::write;
-  return access::unset;
-}
-
-bool allows(const model::authorizer& who, const acl::authorization& one) {
-  auto what = resource_named(one.resource);
-  PRAETOR_ASSERT(what);
-  if (model::equal_folded(one.access, write_prefix))
-    return who.allows_tree(one.segment);
-  return who.allows(*what, one.segment, access_named(one.access));
-}
-
 } // namespace
 
 std::string authorization_fault(const acl::authorization& one) {
   auto what = resource_named(one.resource);
   if (!what)
     return "Invalid ACL resource requested: \"" + one.resource + "\"";
-  auto wanted = access_named(one.access);
-  bool is_key = *what == resource::key;
-  bool is_known = wanted == access::read || wanted == access::write ||
-                  (is_key && (wanted == access::list ||
-                              model::equal_folded(one.access, write_prefix)));
+  auto question = question_of(one);
+  bool needs_key = question.is_tree || question.wanted == access::list;
+  bool is_known = question.wanted != access::unset &&
+                  (!needs_key || *what == resource::key);
   if (is_known)
     return {};
   return "Invalid access level for " + one.resource +
@@ -67,7 +47,7 @@ render_authorizations(const model::authorizer& who,
     if (!one.segment.empty())
       json.field("Segment", one.segment);
     json.field("Access", one.access);
-    json.field("Allow", allows(who, one));
+    json.field("Allow", is_allowed(who, question_of(one)));
     json.end_object();
   }
   json.end_array();

@@ -41,11 +41,13 @@ struct node_identity {
 
 struct template_variables {
   std::string name;
+  /// The other variables of a custom template, by lower-case name.
+  std::map<std::string, std::string> others = {};
   friend bool operator==(const template_variables&,
                          const template_variables&) = default;
 };
 
-/// Grants the rules of a built-in template (acl_templates.hpp).
+/// Grants the rules of a template (acl_templates.hpp).
 struct templated_policy {
   std::string name;
   std::optional<template_variables> variables = {};
@@ -85,6 +87,7 @@ struct acl_token {
   friend bool operator==(const acl_token&, const acl_token&) = default;
 };
 
+/// Also stores a custom template, under a reserved name (acl_templates.hpp).
 struct acl_policy {
   std::string id;
   std::string name;
@@ -167,6 +170,8 @@ inline constexpr modify_index by_later_rules = ~modify_index{0};
 /// The `modified` of a token, auth method or binding rule that is written
 /// under the rules of the feature gate `current-api` (acl_gate.hpp).
 inline constexpr modify_index by_current_rules = by_later_rules - 1;
+/// The `modified` of a policy that is written as a custom template.
+inline constexpr modify_index by_template_rules = by_later_rules - 8;
 
 /// The longest token lifetime in a command whose record has this `modified`.
 /// 200 years keep expiration times within the range of `wall_ns`.
@@ -276,6 +281,8 @@ enum class acl_kind : std::uint8_t {
   role_of_name,
   binding_rule,
   auth_method,
+  custom_template,    // by name
+  policy_or_template, // for replication and restores
 };
 
 /// The kind of record that the listed tokens and roles must link to.
@@ -299,6 +306,7 @@ struct acl_records {
   std::map<std::string, std::string> policy_names; // by id
   std::map<std::string, std::string> role_names;
   bool hides_secrets = false;
+  std::map<std::string, acl_policy_ptr> linked_templates = {}; // by id
 };
 
 } // namespace praetor::model

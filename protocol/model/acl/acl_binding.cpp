@@ -139,19 +139,6 @@ result<std::string> name_for(const std::string& pattern,
   return parsed->evaluate(scope);
 }
 
-result<templated_policy> template_for(const acl_binding_rule& rule,
-                                      const acl_identity& who) {
-  PRAETOR_ASSERT(rule.bind_type == template_bind_type);
-  templated_policy link{rule.bind_name};
-  if (rule.bind_variables) {
-    auto value = name_for(rule.bind_variables->name, who);
-    if (!value)
-      return value.failure();
-    link.variables = template_variables{*std::move(value)};
-  }
-  return link;
-}
-
 bool may_be_bound(const std::string& type, std::string name) {
   if (type == "policy") {
     if (auto slash = name.find('/'); slash != name.npos)
@@ -222,6 +209,22 @@ result<bool> matches_selector(std::string_view expression,
   return matches(*parsed, identity);
 }
 
+result<templated_policy> template_for(const acl_binding_rule& rule,
+                                      const acl_identity& who) {
+  PRAETOR_ASSERT(rule.bind_type == template_bind_type);
+  templated_policy link{rule.bind_name, rule.bind_variables};
+  if (!link.variables)
+    return link;
+  for (const auto& [name, pattern] : all_variables(link.variables)) {
+    auto value = name_for(pattern, who);
+    if (!value)
+      return value.failure();
+    (name == "name" ? link.variables->name : link.variables->others[name]) =
+        *std::move(value);
+  }
+  return link;
+}
+
 status check_template_binding(const acl_binding_rule& rule,
                               acl_identity blank) {
   if (auto ok = selector_status(rule.selector, &blank, nullptr); !ok)
@@ -229,6 +232,8 @@ status check_template_binding(const acl_binding_rule& rule,
   for (auto& [name, value] : blank.values)
     value = "fake";
   auto link = template_for(rule, blank);
+  if (link && is_custom_template(link->name))
+    return {}; // storage/state/acl/template_writes.hpp checks it
   auto rules = link ? render_template(*link) : link.failure();
   if (!rules)
     return bad_input("Invalid Binding Rule: invalid BindName or BindVars: " +

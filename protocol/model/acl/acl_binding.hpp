@@ -32,6 +32,9 @@ status check_binding(const acl_binding_rule& rule, const acl_identity& blank);
 /// Checks a rule of `template_bind_type` before it is proposed. Applying the
 /// log must not depend on the templates that a release knows.
 status check_template_binding(const acl_binding_rule& rule, acl_identity blank);
+/// The link that such a rule gives to a login.
+result<templated_policy> template_for(const acl_binding_rule& rule,
+                                      const acl_identity& who);
 /// Checks a selector with its regular expressions, before its rule enters the
 /// log.
 status check_selector(const std::string& selector, pattern_compiler compile);

@@ -1,5 +1,7 @@
 #include "protocol/model/acl/acl_fields.hpp"
 
+#include "protocol/model/acl/acl_templates.hpp"
+
 namespace praetor::model {
 
 void stored_policies(archive::plain<archive::writer>& out,
@@ -7,10 +9,13 @@ void stored_policies(archive::plain<archive::writer>& out,
   out.a.number(grants.policies.size() + grants.templates.size());
   for (const auto& id : grants.policies)
     out.value(id);
-  for (const auto& link : grants.templates)
+  for (auto link : grants.templates) {
+    if (link.variables)
+      link.variables->name = packed_variables(link.variables);
     out.a.text(later::mark + archive::written([&](archive::writer& inner) {
-                 fields(inner, link);
+                 fields(inner, std::as_const(link));
                }));
+  }
 }
 
 void stored_policies(archive::plain<archive::reader>& in, acl_grants& grants) {
@@ -23,6 +28,8 @@ void stored_policies(archive::plain<archive::reader>& in, acl_grants& grants) {
       templated_policy link;
       fields(inner, link);
       if (!inner.failed() && inner.in.at_end()) {
+        if (link.variables && is_custom_template(link.name))
+          link.variables = unpacked_variables(link.variables->name);
         grants.templates.push_back(std::move(link));
         continue;
       }
@@ -35,8 +42,7 @@ void stored_bind_name(archive::plain<archive::writer>& out,
                       const acl_binding_rule& rule) {
   if (rule.bind_type != template_bind_type)
     return out.value(rule.bind_name);
-  const auto variables = rule.bind_variables.value_or(template_variables());
-  later::field(out, rule.bind_name, variables.name);
+  later::field(out, rule.bind_name, packed_variables(rule.bind_variables));
 }
 
 void stored_bind_name(archive::plain<archive::reader>& in,
@@ -47,7 +53,9 @@ void stored_bind_name(archive::plain<archive::reader>& in,
   template_variables variables;
   later::field(in, rule.bind_name, variables.name);
   if (!variables.name.empty())
-    rule.bind_variables = std::move(variables);
+    rule.bind_variables = is_custom_template(rule.bind_name)
+                              ? unpacked_variables(variables.name)
+                              : variables;
 }
 
 } // namespace praetor::model

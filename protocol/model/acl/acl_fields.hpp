@@ -47,12 +47,17 @@ void describe(V& v, T& x) {
 
 template <class V, is_a<template_variables> T>
 void describe(V& v, T& x) {
-  auto& [name] = x;
+  auto& [name, others] = x;
   // Consul's API and its snapshots spell this field differently.
-  if constexpr (requires { v.json; })
+  if constexpr (requires { v.json; }) {
     v.field("name", name, blank::left_out);
-  else
-    v.field("Name", name, blank::left_out);
+    for (const auto& [variable, value] : others) {
+      v.json.key_text(variable);
+      v.json.string(value);
+    }
+  } else {
+    v.field("Name", name, blank::left_out); // see `packed_variables`
+  }
 }
 
 template <class V, is_a<templated_policy> T>

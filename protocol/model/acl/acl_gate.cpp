@@ -23,6 +23,15 @@ bool is_long_lived(const acl_token_put& put) {
 
 } // namespace
 
+bool writes_template(const acl_change& change) {
+  const auto* put = std::get_if<acl_policy_put>(&change.what);
+  return put && put->policy.modified == by_template_rules;
+}
+
+error template_gate_closed() {
+  return acl_gate_closed("custom policy templates");
+}
+
 acl_grants* grants_of(acl_change& change) {
   if (auto* put = std::get_if<acl_token_put>(&change.what))
     return &put->token.grants;

@@ -15,6 +15,11 @@ struct acl_change;
 /// servers would apply differently.
 status pass_acl_gate(acl_change& change, bool is_open);
 
+/// Whether the change creates or updates a custom template.
+bool writes_template(const acl_change& change);
+/// The error for such a change while the gate `policy-templates` is closed.
+error template_gate_closed();
+
 /// The grants of the token or role that a change writes, or null.
 acl_grants* grants_of(acl_change& change);
 

@@ -1,6 +1,7 @@
 #include "protocol/model/acl/acl_templates.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
@@ -13,6 +14,7 @@ namespace {
 
 constexpr std::string_view name_placeholder = "{{.Name}}";
 constexpr std::size_t template_variable_max = 256;
+constexpr char packed_variable_mark = '\3';
 
 // The IDs are Consul's, and are part of the hashes of tokens and roles.
 constexpr policy_template builtin_templates[] = {
@@ -89,10 +91,68 @@ std::string variable_of(const templated_policy& link) {
   return link.variables ? link.variables->name : "";
 }
 
+bool is_custom_template(std::string_view name) {
+  return !name.empty() && !name.starts_with("builtin/");
+}
+
+bool is_template_record(const acl_policy& record) {
+  return record.name.starts_with(template_record_prefix);
+}
+
+std::string template_record_name(std::string_view template_name) {
+  return std::string(template_record_prefix).append(template_name);
+}
+
+std::string template_name_of(const acl_policy& record) {
+  PRAETOR_ASSERT(is_template_record(record));
+  return record.name.substr(template_record_prefix.size());
+}
+
+variable_map all_variables(const std::optional<template_variables>& variables) {
+  if (!variables)
+    return {};
+  auto all = variables->others;
+  if (!variables->name.empty())
+    all["name"] = variables->name;
+  return all;
+}
+
+std::string
+packed_variables(const std::optional<template_variables>& variables) {
+  if (!variables)
+    return {};
+  auto packed = variables->name;
+  for (const auto& [name, value] : variables->others)
+    packed.append(1, packed_variable_mark)
+        .append(name)
+        .append(1, packed_variable_mark)
+        .append(value);
+  return packed;
+}
+
+template_variables unpacked_variables(std::string_view packed) {
+  auto parts = split_on(packed, packed_variable_mark);
+  template_variables variables{parts.empty() ? "" : parts.front()};
+  for (std::size_t i = 1; i + 1 < parts.size(); i += 2)
+    variables.others[parts[i]] = parts[i + 1];
+  return variables;
+}
+
+std::string link_label(const templated_policy& link) {
+  std::vector<std::string> pairs;
+  for (const auto& [name, value] : all_variables(link.variables))
+    pairs.push_back((name + '=').append(value));
+  return link.name + (pairs.empty() ? "" : " (" + join_with(pairs, ", ") + ")");
+}
+
 result<std::string> render_template(const templated_policy& link) {
   const auto* source = find_policy_template(link.name);
   if (!source)
     return bad_input("unknown templated policy " + model::quoted(link.name));
+  if (link.variables && !link.variables->others.empty())
+    return bad_input("templated policy " + model::quoted(link.name) +
+                     " has no variable " +
+                     model::quoted(link.variables->others.begin()->first));
   std::string rules(source->rules);
   if (!source->has_variable())
     return rules;
@@ -110,12 +170,16 @@ status normalize_templates(std::vector<templated_policy>& links) {
   std::set<std::tuple<std::string, std::string, std::vector<std::string>>> seen;
   std::vector<templated_policy> distinct;
   for (auto link : links) {
-    if (auto rules = render_template(link); !rules)
-      return rules.failure();
-    const auto* source = find_policy_template(link.name);
-    PRAETOR_ASSERT(source);
-    link.id = source->id;
-    if (seen.emplace(link.name, variable_of(link), link.datacenters).second)
+    if (!is_custom_template(link.name)) {
+      if (auto rules = render_template(link); !rules)
+        return rules.failure();
+      const auto* source = find_policy_template(link.name);
+      PRAETOR_ASSERT(source);
+      link.id = source->id;
+    }
+    if (seen.emplace(link.name, packed_variables(link.variables),
+                     link.datacenters)
+            .second)
       distinct.push_back(std::move(link));
   }
   links = std::move(distinct);

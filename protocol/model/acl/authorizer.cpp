@@ -79,13 +79,22 @@ std::optional<acl_rules> folded_rules(const acl_rules& rules) {
 void imply_intentions(by_name& intentions, const by_name& services) {
   for (auto& [name, given] : services) {
     auto& one = intentions[name];
-    if (one == access::unset)
-      one = given == access::read || given == access::write ? access::read
-                                                            : access::deny;
+    one = intention_level(given, one);
   }
 }
 
 } // namespace
+
+bool ignores_case(resource what) {
+  return std::ranges::count(case_insensitive_resources, what) > 0;
+}
+
+access intention_level(access policy, access intentions) {
+  if (intentions != access::unset)
+    return intentions;
+  return policy == access::read || policy == access::write ? access::read
+                                                           : access::deny;
+}
 
 void merge(access& into, access one) {
   if (into == access::deny || one == access::unset)
@@ -214,7 +223,7 @@ bool authorizer::allows(resource what, std::string_view name,
 bool authorizer::restricts_other_spelling(resource what, std::string_view name,
                                           access wanted) const {
   PRAETOR_ASSERT(wanted >= access::read);
-  if (std::ranges::count(case_insensitive_resources, what) == 0 ||
+  if (!ignores_case(what) ||
       compiled_->named.level_of(what, &acl_rules::named::exact, name) !=
           access::unset)
     return false;

@@ -66,6 +66,11 @@ struct acl_rules {
 void merge(access& into, access one);
 void merge(acl_rules& into, const acl_rules& from);
 
+/// Whether the state ignores the case of this resource's names.
+bool ignores_case(resource what);
+/// The access to intentions that a service rule with these two fields grants.
+access intention_level(access policy, access intentions);
+
 /// The exact rules or the prefix rules of a resource.
 using rule_kind = acl_rules::by_name acl_rules::named::*;
 using rule_test = std::function<bool(const std::string& name, access level)>;

@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/command.hpp"
 
 namespace praetor::model {
@@ -54,6 +55,8 @@ std::string policy_name_fault(const acl_policy& of) {
 
 acl_policy_put put_policy(acl_policy made, bool must_exist) {
   made.modified = made.name.find('/') == made.name.npos ? 0 : by_later_rules;
+  if (is_template_record(made))
+    made.modified = by_template_rules;
   return {std::move(made), must_exist};
 }
 

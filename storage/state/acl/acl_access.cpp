@@ -1,11 +1,9 @@
 #include "storage/state/acl/acl_access.hpp"
 
-#include "protocol/model/acl/acl_rules.hpp"
-#include "protocol/model/acl/acl_templates.hpp"
-#include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
+#include "storage/state/acl/token_rules.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
@@ -16,67 +14,6 @@ namespace {
 using model::access;
 using model::require_all;
 using model::resource;
-
-// -- the rules of a token -----------------------------------------------------
-
-class collector {
-public:
-  collector(const acl_table& from, const std::string& datacenter)
-      : from_(from), datacenter_(datacenter) {}
-
-  void add(const model::acl_token& token) {
-    add(token.grants);
-    for (auto& id : token.roles)
-      if (auto role = from_.role(id))
-        add(role->grants);
-    if (token.type == "management")
-      add(model::management_rules, model::rule_syntax::current);
-    else if (!token.rules.empty())
-      add(token.rules, model::rule_syntax::legacy);
-  }
-
-  token_rules take(wall_ns expires) {
-    if (has_invalid_rules_)
-      return {{}, model::deny_everything(), expires};
-    return {std::move(policies_), std::move(rules_), expires};
-  }
-
-private:
-  bool is_meant(const std::vector<std::string>& datacenters) const {
-    return datacenters.empty() ||
-           std::find(datacenters.begin(), datacenters.end(), datacenter_) !=
-               datacenters.end();
-  }
-
-  void add(const model::acl_grants& grants) {
-    for (auto& id : grants.policies)
-      if (auto one = from_.policy(id); one && is_meant(one->datacenters))
-        policies_.push_back(std::move(one));
-    for (auto& one : grants.services)
-      if (is_meant(one.datacenters))
-        merge(rules_, rules_of(one));
-    for (auto& one : grants.nodes)
-      if (one.datacenter == datacenter_)
-        merge(rules_, rules_of(one));
-    for (auto& link : grants.templates)
-      if (auto text = render_template(link); text && is_meant(link.datacenters))
-        add(*text, model::rule_syntax::current);
-  }
-
-  // Only a legacy token from Consul can have invalid rules.
-  void add(std::string_view text, model::rule_syntax syntax) {
-    if (auto rules = model::parse_acl_rules(text, syntax))
-      merge(rules_, *rules);
-    else
-      has_invalid_rules_ = true;
-  }
-
-  const acl_table& from_;
-  const std::string& datacenter_;
-  std::vector<model::acl_policy_ptr> policies_;
-  model::acl_rules rules_;
-  bool has_invalid_rules_ = false;
-};
 
 // -- commands ---------------------------------------------------------------
 
@@ -419,9 +356,7 @@ result<token_rules> rules_of(const acl_table& table, const std::string& secret,
       !is_valid_in(*token, datacenter,
                    stored_in.empty() ? datacenter : stored_in))
     return model::token_not_found();
-  collector from(table, datacenter);
-  from.add(*token);
-  return from.take(token->expires);
+  return rules_of(table, *token, datacenter);
 }
 
 model::node_info visible_node(const catalog_table& catalog,

@@ -4,6 +4,7 @@
 #include "protocol/base/duration.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "storage/state/acl/acl_changer.hpp"
 
@@ -128,7 +129,10 @@ status acl_changer::operator()(const model::acl_policy_put& asked) {
   auto made = asked.policy;
   if (made.name.empty())
     return bad_input("Invalid Policy: no Name is set");
-  if (made.modified == model::by_later_rules) {
+  if (made.modified == model::by_template_rules) {
+    if (!is_template_record(made))
+      return bad_input("Invalid Policy: it is not a template");
+  } else if (made.modified == model::by_later_rules) {
     if (auto fault = model::policy_name_fault(made); !fault.empty())
       return bad_input("Invalid Policy: " + fault);
   } else if (!model::is_acl_name(made.name, model::acl_policy_name_max)) {
@@ -139,7 +143,7 @@ status acl_changer::operator()(const model::acl_policy_put& asked) {
     if (!is_uuid(made.id))
       return bad_input("Policy ID invalid UUID");
     auto old = on_.policy(made.id);
-    if (!old)
+    if (!old || is_template_record(*old) != is_template_record(made))
       return bad_input("cannot find policy " + made.id);
     if (namesake && namesake != old)
       return bad_input("Invalid Policy: A policy with name " +
@@ -180,8 +184,7 @@ status acl_changer::operator()(const model::acl_role_put& asked) {
   }
   made.grants.policies.clear();
   for (auto& one : asked.policies) {
-    auto found =
-        one.id.empty() ? on_.policy_named(one.name) : on_.policy(one.id);
+    auto found = on_.linkable_policy(one);
     if (!found)
       return bad_input(one.id.empty() ? "No such ACL policy with name " +
                                             in_quotes(one.name)

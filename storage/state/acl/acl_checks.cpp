@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/later_fields.hpp"
 
 namespace praetor::storage {
@@ -34,7 +35,7 @@ struct acl_proposal_check {
 
   status operator()(const model::acl_binding_rule_put& put) const {
     const auto& rule = put.rule;
-    auto variable = rule.bind_variables ? rule.bind_variables->name : "";
+    auto variable = packed_variables(rule.bind_variables);
     if (rule.bind_type != model::template_bind_type) {
       if (variable.empty())
         return {};

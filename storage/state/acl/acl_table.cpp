@@ -31,6 +31,9 @@ void add_links(const acl_table& from, model::acl_records& to) {
     for (auto& id : grants.policies)
       if (auto found = from.policy(id); found && seen.insert(found->id).second)
         to.policies.push_back(found);
+    for (auto& link : grants.templates)
+      if (auto found = from.template_of(link))
+        to.linked_templates[link.id] = found;
   };
   for (auto& one : to.tokens) {
     add_policies(one->grants);
@@ -84,6 +87,10 @@ struct linked_to {
     return query.linked == acl_selector::any ||
            model::equal_folded(one.auth_method, query.name);
   }
+  bool operator()(const model::acl_policy& policy) const {
+    return query.acl == acl_kind::policy_or_template ||
+           !is_template_record(policy);
+  }
   template <class Other>
   bool operator()(const Other&) const {
     return true;
@@ -111,6 +118,22 @@ model::acl_policy_ptr acl_table::policy(std::string_view id) const {
 }
 model::acl_policy_ptr acl_table::policy_named(std::string_view name) const {
   return policies_.get_other(fold(name));
+}
+model::acl_policy_ptr
+acl_table::linkable_policy(const model::acl_link& link) const {
+  auto found = link.id.empty() ? policy_named(link.name) : policy(link.id);
+  return found && !is_template_record(*found) ? found : nullptr;
+}
+model::acl_policy_ptr acl_table::custom_template(std::string_view name) const {
+  return policy_named(model::template_record_name(name));
+}
+model::acl_policy_ptr
+acl_table::template_of(const model::templated_policy& link) const {
+  auto found = model::is_custom_template(link.name) ? policy(link.id) : nullptr;
+  return found && is_template_record(*found) ? found : nullptr;
+}
+std::vector<model::acl_policy_ptr> acl_table::custom_templates() const {
+  return policies_.by_other().values(model::template_record_prefix);
 }
 model::acl_role_ptr acl_table::role(std::string_view id) const {
   return roles_.get(fold(id));
@@ -172,10 +195,17 @@ model::acl_records acl_table::find(const model::read_query& query) const {
     out.tokens = is_list ? tokens_.all(wanted) : list_of(token_of_secret(name));
     break;
   case acl_kind::policy:
+    out.policies =
+        is_list ? policies_.all(wanted) : list_of(linkable_policy({name, ""}));
+    break;
+  case acl_kind::policy_or_template:
     out.policies = is_list ? policies_.all(wanted) : list_of(policy(name));
     break;
+  case acl_kind::custom_template:
+    out.policies = list_of(custom_template(name));
+    break;
   case acl_kind::policy_of_name:
-    out.policies = list_of(policy_named(name));
+    out.policies = list_of(linkable_policy({"", name}));
     break;
   case acl_kind::role:
     out.roles = is_list ? roles_.all(wanted) : list_of(role(name));
@@ -218,6 +248,8 @@ modify_index acl_table::index_of(const model::read_query& query) const {
     return std::max({indexes_.tokens, indexes_.policies, indexes_.roles});
   case acl_kind::policy:
   case acl_kind::policy_of_name:
+  case acl_kind::custom_template:
+  case acl_kind::policy_or_template:
     return indexes_.policies;
   case acl_kind::role:
   case acl_kind::role_of_name:
@@ -304,7 +336,7 @@ std::string text_of(const model::acl_grants& grants,
   for (auto& one : grants.nodes)
     text += one.node + one.datacenter;
   for (auto& link : grants.templates) {
-    text += link.id + link.name + variable_of(link);
+    text += link.id + link.name + packed_variables(link.variables);
     for (auto& name : link.datacenters)
       text += name;
   }

@@ -21,6 +21,7 @@ public:
   ptr get_other(std::string_view other) const { return by_other_.get(other); }
   std::size_t size() const { return by_key_.size(); }
   const radix_tree<ptr>& records() const { return by_key_; }
+  const radix_tree<ptr>& by_other() const { return by_other_; }
 
   void put(const std::string& key, const std::string& other, ptr record) {
     by_key_.put(key, record);
@@ -67,6 +68,13 @@ public:
   model::acl_token_ptr token_of_secret(std::string_view secret) const;
   model::acl_policy_ptr policy(std::string_view id) const;
   model::acl_policy_ptr policy_named(std::string_view name) const;
+  /// `policy` and `policy_named` also find the records of custom templates.
+  model::acl_policy_ptr linkable_policy(const model::acl_link& link) const;
+  model::acl_policy_ptr custom_template(std::string_view name) const;
+  /// Null for a built-in template. Links are by ID, so a new template does not
+  /// inherit those of a deleted one with the same name.
+  model::acl_policy_ptr template_of(const model::templated_policy& link) const;
+  std::vector<model::acl_policy_ptr> custom_templates() const;
   model::acl_role_ptr role(std::string_view id) const;
   model::acl_role_ptr role_named(std::string_view name) const;
   model::acl_binding_rule_ptr binding_rule(std::string_view id) const;

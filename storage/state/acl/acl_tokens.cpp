@@ -181,8 +181,14 @@ status acl_changer::link(const acl_token_put& asked, model::acl_token& made) {
     return {};
   made.grants.policies.clear();
   auto ok = link_all(
-      asked.policies, "policy", [&](auto& id) { return on_.policy(id); },
-      [&](auto& name) { return on_.policy_named(name); }, made.grants.policies);
+      asked.policies, "policy",
+      [&](auto& id) {
+        return on_.linkable_policy({id, ""});
+      },
+      [&](auto& name) {
+        return on_.linkable_policy({"", name});
+      },
+      made.grants.policies);
   if (!ok)
     return ok;
   made.roles.clear();

@@ -13,9 +13,12 @@ void each_token_record(const acl_table& table, std::string_view secret,
     return;
   auto visit_with_policies = [&](const auto& holder) {
     visit(holder);
-    if (holder)
-      for (const auto& id : holder->grants.policies)
-        visit(table.policy(id));
+    if (!holder)
+      return;
+    for (const auto& id : holder->grants.policies)
+      visit(table.policy(id));
+    for (const auto& link : holder->grants.templates)
+      visit(table.template_of(link));
   };
   visit_with_policies(token);
   for (const auto& id : token->roles)

@@ -7,7 +7,7 @@
 namespace praetor::storage {
 
 /// The versions of the records that determine a token's rules: the token, its
-/// roles and its policies. It does not keep them alive.
+/// roles, policies and templates. It does not keep them alive.
 class token_version {
 public:
   token_version() = default;

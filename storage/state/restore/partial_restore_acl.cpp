@@ -1,6 +1,7 @@
 // Plans the partial restore of ACL records.
 
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "storage/state/restore/partial_restore.hpp"
 
@@ -91,11 +92,16 @@ public:
     auto preserve = [&](const std::vector<std::string>& ids) {
       caller_links_.insert(ids.begin(), ids.end());
     };
-    preserve(caller_->grants.policies);
+    auto preserve_grants = [&](const model::acl_grants& grants) {
+      preserve(grants.policies);
+      for (const auto& link : grants.templates)
+        caller_links_.insert(link.id);
+    };
+    preserve_grants(caller_->grants);
     preserve(caller_->roles);
     for (const auto& id : caller_->roles)
       if (auto role = current.role(id); role && !archived.role(id))
-        preserve(role->grants.policies);
+        preserve_grants(role->grants);
   }
 
   restore_plan plan() && {
@@ -177,7 +183,8 @@ void acl_restore_planner::remove_tokens() {
 // A policy that remains, but has the name of another archived policy, is first
 // renamed to its ID.
 void acl_restore_planner::restore_policies() {
-  for (auto& policy : current_.all(model::acl_kind::policy).policies) {
+  for (auto& policy :
+       current_.all(model::acl_kind::policy_or_template).policies) {
     if (model::builtin_policy(policy->id))
       continue;
     auto namesake = archived_.policy_named(policy->name);
@@ -185,11 +192,14 @@ void acl_restore_planner::restore_policies() {
       remove(record_kind::policy, policy->id);
     } else if (namesake && namesake->id != policy->id) {
       auto renamed = *policy;
-      renamed.name = policy->id;
+      renamed.name = is_template_record(*policy)
+                         ? model::template_record_name(policy->id)
+                         : policy->id;
       add(model::put_policy(std::move(renamed), true));
     }
   }
-  for (auto& policy : archived_.all(model::acl_kind::policy).policies) {
+  for (auto& policy :
+       archived_.all(model::acl_kind::policy_or_template).policies) {
     auto stored = current_.policy(policy->id);
     if (stored && model::builtin_policy(policy->id))
       continue; // each release has its own rules in it

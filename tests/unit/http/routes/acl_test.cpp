@@ -3,6 +3,7 @@
 #include "http/options.hpp"
 #include "http/records/acl/encode_acl.hpp"
 #include "http/records/acl/render_acl.hpp"
+#include "http/records/acl/templated_policies.hpp"
 #include "http/records/render.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 
@@ -213,7 +214,8 @@ TEST_CASE("templates of policies are listed, shown and filled in") {
   auto told = [&](const char* verb, const std::string& path,
                   const char* body = "") {
     auto asked = at.wanted<acl_action>(verb, path, body);
-    return *std::get<acl::told>(asked.request).answer->body;
+    return *render_templates(std::get<acl::templates>(asked.request), {}, false)
+                ->body;
   };
   auto all = told("GET", "/v1/acl/templated-policies");
   for (auto* name : {"builtin/service", "builtin/node", "builtin/dns"})
@@ -229,8 +231,10 @@ TEST_CASE("templates of policies are listed, shown and filled in") {
   CHECK(at.refusal("POST", path + "preview/builtin/node", "{}") ==
         "400 Bad request: templated policy \"builtin/node\" requires the "
         "variable \"name\"");
-  CHECK(at.refusal("GET", path + "name/x") ==
-        "400 Bad request: Invalid templated policy Name: x");
+  CHECK(at.refusal("GET", path + "name/builtin/x") ==
+        "400 Bad request: Invalid templated policy Name: builtin/x");
+  CHECK(told("GET", path + "name/x") ==
+        "Bad request: Invalid templated policy Name: x");
 }
 
 } // namespace routes_acl_test

@@ -1,0 +1,19 @@
+#pragma once
+
+// Checks the API writes that concern custom templates before they are proposed.
+// Concurrent writes can still leave a broken link, whose token is then denied
+// everything (token_rules.cpp).
+
+#include "storage/state/acl/acl_table.hpp"
+
+namespace praetor::storage {
+
+/// Replaces the names of templates with their IDs. Rejects invalid templates
+/// and links, and an update or deletion that would break a link.
+status prepare_template_write(model::acl_change& change,
+                              const acl_table& table);
+
+/// Whether an error of that function calls for HTTP status 400.
+bool is_template_request_error(const error& failure);
+
+} // namespace praetor::storage
