@@ -51,6 +51,14 @@ const command command_table[] = {
      "system can be bootstrapped only once. FILE, or - for standard input, "
      "contains a UUID to use as the secret ID.",
      connection::servers, acl_bootstrap},
+    {"acl explain", "Show which rule decides an access",
+     "[options] RESOURCE:ACCESS [NAME]",
+     "Shows whether a token has a permission, such as key:write or "
+     "operator:read, and which rule of which policy decides. ACCESS is read or "
+     "write, and for keys also list or write-prefix. Requires acl:read. The "
+     "exit code is 0 if the access is allowed, 1 if it is denied, and 2 on "
+     "error.",
+     connection::spaces, acl_explain},
     command_group("acl policy", "Manage ACL policies"),
     {"acl policy create", "Create a policy", "-name NAME [options]",
      "Creates a policy: a named set of rules for tokens and roles.",
@@ -85,15 +93,30 @@ const command command_table[] = {
      "recovery, replication, dns or config_file_service_registration. TOKEN is "
      "a secret ID, @FILE, or - for standard input.",
      connection::servers, acl_set_agent_token},
-    command_group("acl templated-policy", "Inspect ACL templated policies"),
+    command_group("acl templated-policy", "Manage ACL templated policies"),
+    {"acl templated-policy create", "Create a policy template",
+     "-name NAME -rules RULES [options]",
+     "Creates a custom template: a policy whose rule names contain variables "
+     "such as {{.Name}}.",
+     connection::spaces, acl_template_create},
+    {"acl templated-policy delete", "Delete a policy template",
+     "-name NAME [options]",
+     "Deletes a custom template that no token, role or binding rule uses.",
+     connection::spaces, acl_template_delete},
     {"acl templated-policy list", "List templated policies", "[options]",
-     "Lists the built-in templates.", connection::spaces, acl_template_list},
+     "Lists the built-in and custom templates.", connection::spaces,
+     acl_template_list},
     {"acl templated-policy preview", "Preview a templated policy", "[options]",
-     "Prints the rules that a template grants with the given variable.",
+     "Prints the rules that a template grants with the given variables.",
      connection::spaces, acl_template_preview},
     {"acl templated-policy read", "Read a templated policy",
      "-name NAME [options]", "Prints a template and its variables.",
      connection::spaces, acl_template_read},
+    {"acl templated-policy update", "Update a policy template",
+     "-name NAME [options]",
+     "Changes a custom template, and with it the permissions of all tokens "
+     "that use it.",
+     connection::spaces, acl_template_update},
     command_group("acl token", "Manage ACL tokens"),
     {"acl token clone", "Clone a token", "[options]",
      "Creates a token with the same permissions as an existing token.",

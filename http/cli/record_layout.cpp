@@ -124,9 +124,22 @@ private:
       return members(to.of, from, path + ".");
     case record_link:
       return from.is_null() ? from : members(to.of, from, path + ".");
+    case open_record:
+      return from.is_null() ? from : all_members(to.of, from, path + ".");
     default:
       return scalar(to.type, from, path);
     }
+  }
+
+  json::object all_members(layout to, const json::value& from,
+                           const std::string& path) {
+    auto out = members(to, from, path);
+    for (const auto& field : fields_of(from))
+      if (std::ranges::none_of(to, [&](const member& known) {
+            return equals_ignoring_case(field.key(), known.name);
+          }))
+        out[field.key()] = field.value();
+    return out;
   }
 
   json::value list(const member& to, const json::value& from,

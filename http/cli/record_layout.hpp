@@ -27,6 +27,7 @@ enum class member_type : unsigned char {
   record,      // always there
   record_link, // absent, or a record
   records,
+  open_record, // like `record_link`, but keeps the members that it lacks
 };
 
 struct member {

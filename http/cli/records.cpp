@@ -19,7 +19,7 @@ constexpr member template_variables[] = {{"Name"}};
 
 constexpr member templated_policy[] = {
     {"TemplateName"},
-    {"TemplateVariables", record_link, true, template_variables},
+    {"TemplateVariables", open_record, true, template_variables},
     {"Datacenters", texts, true},
 };
 
@@ -149,7 +149,7 @@ constexpr member binding_rule[] = {
     {"Selector"},
     {"BindType"},
     {"BindName"},
-    {"BindVars", record_link, true, template_variables},
+    {"BindVars", open_record, true, template_variables},
     {"CreateIndex", integer},
     {"ModifyIndex", integer},
     {"Namespace", text, true},

@@ -1,6 +1,7 @@
 // Prints a token with the rules behind each of its links, in Consul's layout.
 
 #include "http/cli/acl/acl.hpp"
+#include "http/cli/acl/template_flags.hpp"
 #include "http/cli/text.hpp"
 #include "http/records/acl/templated_policies.hpp"
 #include "protocol/health/wording.hpp"
@@ -83,6 +84,20 @@ private:
       print_rules(policy->description, policy->rules, depth);
   }
 
+  // Only its description ties a synthetic policy to its link.
+  void print_custom_template(const std::string& name,
+                             const json::value& variables, std::size_t depth) {
+    model::template_variables values{text_of(variables, "Name")};
+    for (const auto& field : fields_of(variables))
+      if (field.key() != "Name")
+        values.others[field.key()] = text_of(variables, field.key());
+    auto description = synthetic_description({name, values});
+    if (const auto* policies = member_of(token_, "ExpandedPolicies").if_array())
+      for (const auto& policy : *policies)
+        if (text_of(policy, "Description") == description)
+          return print_rules(description, text_of(policy, "Rules"), depth);
+  }
+
   void print_grants(const json::value& record, std::size_t depth) {
     for (const auto& link : section(record, "Policies", "Policies:", depth)) {
       auto policy = linked("ExpandedPolicies", link);
@@ -106,12 +121,16 @@ private:
     }
     for (const auto& link :
          section(record, "TemplatedPolicies", "Templated Policies:", depth)) {
-      auto variable = text_of(member_of(link, "TemplateVariables"), "Name");
-      line(depth + 1, text_of(link, "TemplateName"));
-      if (!variable.empty())
-        line(depth + 2, "Name: " + variable);
+      const auto& variables = member_of(link, "TemplateVariables");
+      auto name = text_of(link, "TemplateName");
+      line(depth + 1, name);
+      for (const auto& variable : describe_variables(variables))
+        line(depth + 2, variable);
       line(depth + 2, describe_scope(link));
-      print_template(text_of(link, "TemplateName"), variable, depth + 2);
+      if (model::is_custom_template(name))
+        print_custom_template(name, variables, depth + 2);
+      else
+        print_template(name, text_of(variables, "Name"), depth + 2);
     }
   }
 

@@ -116,7 +116,7 @@ bool grants::empty() const {
 }
 
 void template_grants::declare(flag_set& to) {
-  declare_template_variable(to, variable);
+  declare_template_variable(to, variables);
   if (!is_update)
     return replacing.declare(to, "", "to attach");
   replacing.declare(to, "replace-", "to replace the existing ones");
@@ -131,7 +131,7 @@ status template_grants::apply(json::object& record) const {
     return bad_input(
         "Cannot combine -templated-policy with -templated-policy-file");
   auto links =
-      template_links(replacing.empty() ? appended : replacing, variable);
+      template_links(replacing.empty() ? appended : replacing, variables);
   if (!links)
     return links.failure();
   auto& linked = list_of(record, "TemplatedPolicies", replacing.empty());

@@ -32,7 +32,7 @@ struct grants {
 struct template_grants {
   template_source replacing;
   template_source appended;
-  std::string variable;
+  boost::json::object variables = {};
   bool is_update = false;
 
   void declare(flag_set& to);

@@ -1,6 +1,7 @@
 // Lays out the five kinds of ACL records as text.
 
 #include "http/cli/acl/acl.hpp"
+#include "http/cli/acl/template_flags.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/strings.hpp"
 
@@ -60,9 +61,9 @@ void add_identities_and_templates(sheet& to, const json::value& record) {
   for (const auto& link :
        add_section(to, record, "TemplatedPolicies", "Templated Policies")) {
     to.item(text_of(link, "TemplateName"));
-    auto variable = text_of(member_of(link, "TemplateVariables"), "Name");
-    if (!variable.empty())
-      to.item("   Name: " + variable);
+    for (const auto& variable :
+         describe_variables(member_of(link, "TemplateVariables")))
+      to.item("   " + variable);
     to.item("   " + describe_scope(link));
   }
 }
@@ -160,11 +161,11 @@ std::string describe_rule(const json::value& rule, acl_view view) {
   to.line_unless_empty("Namespace", text_of(rule, "Namespace"));
   for (const char* name : {"AuthMethod", "Description", "BindType", "BindName"})
     to.line(name, text_of(rule, name));
-  auto variable = text_of(member_of(rule, "BindVars"), "Name");
-  if (!variable.empty()) {
+  auto variables = describe_variables(member_of(rule, "BindVars"));
+  if (!variables.empty())
     to.line("BindVars", "");
-    to.item("  - Name: " + variable);
-  }
+  for (const auto& variable : variables)
+    to.item("  - " + variable);
   to.line("Selector", text_of(rule, "Selector"));
   if (view.with_meta)
     to.meta(rule, false);

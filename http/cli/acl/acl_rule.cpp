@@ -22,15 +22,15 @@ struct rule_settings {
   std::optional<std::string> selector;
   std::optional<std::string> type;
   std::string name;
-  std::string variable;
+  json::object variables;
 
   /// Sets `BindType` and `BindVars`. The server rejects a wrong combination.
   void bind(json::object& rule) const {
     // The default type could never be valid with the name of a template.
     if (type ? !type->empty() : rule["BindType"] != model::template_bind_type)
       rule["BindType"] = type.value_or("service");
-    if (!variable.empty())
-      rule["BindVars"] = json::object{{"Name", variable}};
+    if (!variables.empty())
+      rule["BindVars"] = variables;
     else if (rule["BindType"] != model::template_bind_type)
       rule.erase("BindVars");
   }
@@ -49,9 +49,10 @@ struct rule_settings {
         "Name of the service, node, role, policy or template to bind. ${...} "
         "interpolates a verified identity attribute.");
     declare_template_variable(
-        to, "bind-vars", '=', variable,
+        to, "bind-vars", '=', variables,
         "Variable of the templated policy, as name=VALUE. ${...} interpolates "
-        "a verified identity attribute.");
+        "a verified identity attribute. Repeat the flag for each variable of a "
+        "custom template.");
   }
 };
 

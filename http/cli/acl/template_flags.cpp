@@ -10,10 +10,20 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-json::object template_link(std::string_view name, std::string_view variable) {
+void set_template_variable(json::object& variables, std::string_view name,
+                           std::string_view value) {
+  auto key = model::equal_folded(name, "name") ? "Name" : model::fold(name);
+  if (value.empty())
+    variables.erase(key);
+  else
+    variables[key] = value;
+}
+
+json::object template_link(std::string_view name,
+                           const json::object& variables) {
   json::object link{{"TemplateName", name}};
-  if (!variable.empty())
-    link["TemplateVariables"] = json::object{{"Name", variable}};
+  if (!variables.empty())
+    link["TemplateVariables"] = variables;
   return link;
 }
 
@@ -34,13 +44,14 @@ status add_template_links(const json::object& by_name, json::array& links) {
     for (const auto& body : template_blocks(bodies)) {
       if (!body.is_object())
         return bad_template_file(name);
-      std::string_view variable;
+      json::object variables;
       for (const auto& [key, value] : body.get_object()) {
-        if (!model::equal_folded(key, "name") || !value.is_string())
+        if (!value.is_string() || (!model::is_custom_template(name) &&
+                                   !model::equal_folded(key, "name")))
           return bad_template_file(key);
-        variable = value.get_string();
+        set_template_variable(variables, key, value.get_string());
       }
-      links.emplace_back(template_link(name, variable));
+      links.emplace_back(template_link(name, variables));
     }
   return {};
 }
@@ -56,22 +67,33 @@ void template_source::declare(flag_set& flags, const std::string& prefix,
 }
 
 void declare_template_variable(flag_set& flags, const std::string& flag_name,
-                               char separator, std::string& value,
+                               char separator, json::object& variables,
                                std::string help) {
-  auto prefix = std::string("name") + separator;
-  auto set = [prefix, &value](const std::string& argument) -> status {
-    if (!model::fold(argument).starts_with(prefix))
-      return bad_input("expected " + prefix + "VALUE");
-    value = argument.substr(prefix.size());
+  auto set = [separator, &variables](const std::string& argument) -> status {
+    auto end = argument.find(separator);
+    if (end == 0 || end == std::string::npos)
+      return bad_input(std::string("expected name") + separator + "VALUE");
+    set_template_variable(variables, argument.substr(0, end),
+                          argument.substr(end + 1));
     return {};
   };
   flags.add(flag_name,
             {.help = std::move(help), .placeholder = "value", .set = set});
 }
 
-void declare_template_variable(flag_set& flags, std::string& value) {
-  declare_template_variable(flags, "var", ':', value,
-                            "Variable of the templated policy, as name:VALUE.");
+void declare_template_variable(flag_set& flags, json::object& variables) {
+  declare_template_variable(
+      flags, "var", ':', variables,
+      "Variable of the templated policy, as name:VALUE. Repeat the flag for "
+      "each variable of a custom template.");
+}
+
+std::vector<std::string> describe_variables(const json::value& variables) {
+  std::vector<std::string> lines;
+  for (const auto& variable : fields_of(variables))
+    if (auto value = text_of(variables, variable.key()); !value.empty())
+      lines.push_back(std::string(variable.key()) + ": " + value);
+  return lines;
 }
 
 result<json::array> parse_template_file(std::string_view text) {
@@ -90,11 +112,15 @@ result<json::array> parse_template_file(std::string_view text) {
 }
 
 result<json::array> template_links(const template_source& source,
-                                   const std::string& variable) {
-  if (source.name.empty() && !variable.empty())
+                                   const json::object& variables) {
+  for (const auto& variable : variables)
+    if (variable.key() != "Name" && !model::is_custom_template(source.name))
+      return bad_input("Unknown variable \"" + std::string(variable.key()) +
+                       "\" in -var: expected name:VALUE");
+  if (source.name.empty() && !variables.empty())
     return bad_input("Cannot use -var without the name of a templated policy");
   if (const auto* known = model::find_policy_template(source.name);
-      known != nullptr && !known->has_variable() && !variable.empty())
+      known != nullptr && !known->has_variable() && !variables.empty())
     return bad_input("Cannot use -var: " + source.name + " has no variables");
   json::array links;
   if (!source.file.empty()) {
@@ -106,7 +132,7 @@ result<json::array> template_links(const template_source& source,
     links = *std::move(parsed);
   }
   if (!source.name.empty())
-    links.insert(links.begin(), template_link(source.name, variable));
+    links.insert(links.begin(), template_link(source.name, variables));
   return links;
 }
 

@@ -20,17 +20,20 @@ struct template_source {
                const std::string& purpose);
 };
 
-/// Declares -var or -bind-vars. `name` is the only variable that templates
-/// have.
+/// Declares -var or -bind-vars, which can be repeated.
 void declare_template_variable(flag_set& flags, const std::string& flag_name,
-                               char separator, std::string& value,
+                               char separator, boost::json::object& variables,
                                std::string help);
 /// Declares -var.
-void declare_template_variable(flag_set& flags, std::string& value);
+void declare_template_variable(flag_set& flags, boost::json::object& variables);
 
-/// The value of `TemplatedPolicies` for a source and the value of -var.
+/// "Name: web" for each variable that has a value.
+std::vector<std::string>
+describe_variables(const boost::json::value& variables);
+
+/// The value of `TemplatedPolicies` for a source and the values of -var.
 result<boost::json::array> template_links(const template_source& source,
-                                          const std::string& variable);
+                                          const boost::json::object& variables);
 
 /// Parses `TemplatedPolicy "NAME" { Name = "VALUE" }` blocks, in HCL or JSON.
 result<boost::json::array> parse_template_file(std::string_view text);
