@@ -25,7 +25,7 @@ async function open(view) {
   await place.learnt;
   const { kind, id } = place_of(view);
   if (kind !== intentions && id !== null) return open_record(view, kind, id);
-  view.follow(kind.list, {}, list => { view.data = list || []; });
+  view.follow(kind.list, {}, list => { view.data = Object.values(list || []); });
 }
 
 // What the token may not read is absent.

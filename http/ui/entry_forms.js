@@ -6,7 +6,7 @@ import { button, field, row } from './parts.js';
 
 // A field is [path, label, type]. The type is 'text' unless given, 'number',
 // 'flag', 'words' (a list of texts), the choices, { list: fields } or
-// { map: fields, key: label }.
+// { map: fields, key: label }. `list` can also be a function of the element.
 const PROTOCOLS = ['tcp', 'http', 'http2', 'grpc'];
 const GATEWAY = ['MeshGateway.Mode', 'Mesh gateway', ['none', 'local', 'remote']];
 const NAME = ['Name', 'Name'];
@@ -82,7 +82,7 @@ function parts(record, [path, label, { list, map, key }], changed) {
   return h('div', { key: path, class: 'parts' },
     all.map(([name, part], i) => h('fieldset', { key: i }, h('legend', null, `${label} ${i + 1}`),
       key && field(key, { initial: name, required: true, onchange: event => rename(i, event) }),
-      form_fields(part, list || map, changed),
+      form_fields(part, list instanceof Function ? list(part) : list || map, changed),
       button(`Remove ${label.toLowerCase()} ${i + 1}`,
         () => keep(all.filter((one, k) => k !== i), true)))),
     row(button(`Add a ${label.toLowerCase()}`,

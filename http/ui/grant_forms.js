@@ -8,15 +8,23 @@ import { field, quiet, shown } from './parts.js';
 
 const SEARCH_FROM = 8; // choices
 
-const TEMPLATES = ['service', 'node', 'dns', 'nomad-server', 'nomad-client', 'api-gateway'];
-const IDENTITIES = [
+export const variables_of = template =>
+  template?.Schema ? JSON.parse(template.Schema).required : [];
+
+// A value that the chosen template does not use stays visible, so that it can be cleared.
+const template_fields = templates => ({ TemplateName, TemplateVariables }) => [
+  ['TemplateName', 'Template',
+    [...new Set([...Object.keys(templates), TemplateName || []].flat())]],
+  ...[...new Set([...variables_of(templates[TemplateName]),
+    ...Object.keys(TemplateVariables || {})])]
+    .map(name => [`TemplateVariables.${name}`, `Value of ${name}`])];
+
+const identities = view => [
   ['ServiceIdentities', 'Service identity', { list: [
     ['ServiceName', 'Service'], ['Datacenters', 'Datacenters (default: all)', 'words']] }],
   ['NodeIdentities', 'Node identity', { list: [
     ['NodeName', 'Node'], ['Datacenter', 'Datacenter']] }],
-  ['TemplatedPolicies', 'Templated policy', { list: [
-    ['TemplateName', 'Template', TEMPLATES.map(name => `builtin/${name}`)],
-    ['TemplateVariables.Name', 'Name, if the template takes one']] }]];
+  ['TemplatedPolicies', 'Templated policy', { list: template_fields(view.templates || {}) }]];
 
 // Everything that gives a token or a role its permissions, as short texts.
 export const grants_of = record => [
@@ -24,11 +32,13 @@ export const grants_of = record => [
   record.ServiceIdentities?.map(({ ServiceName }) => `service: ${ServiceName}`),
   record.Policies?.map(({ Name }) => Name), record.Roles?.map(({ Name }) => `role: ${Name}`),
   record.TemplatedPolicies?.map(({ TemplateName, TemplateVariables }) =>
-    [TemplateName, TemplateVariables?.Name].filter(Boolean).join(': ')),
+    [TemplateName, Object.values(TemplateVariables || {}).join(', ')].filter(Boolean).join(': ')),
 ].flatMap(texts => texts || []);
 
 export function read_choices(view, kind) {
   view.choices = {};
+  get('/v1/acl/templated-policies', {}, view.signal).catch(() => ({}))
+    .then(templates => { view.templates = templates; view.redraw(); });
   for (const name of kind.links)
     get(`/v1/acl/${name.toLowerCase()}`, {}, view.signal)
       .then(list => ({ list: list || [] }), error => ({ error }))
@@ -79,7 +89,7 @@ export function grant_editor(view, kind, is_new, edited) {
       initial: draft[name] || '', oninput: event => { draft[name] = event.target.value; } })),
     h('div', { class: 'sides', key: 'links' }, kind.links.map(name => picker(view, name, edited))),
     h('div', { key: `identities ${view.layout}`, class: 'identities' },
-      form_fields(draft, IDENTITIES, edited)),
+      form_fields(draft, identities(view), edited)),
     is_new && kind.at === 'tokens' && [expiry_field(view, edited),
       form_fields(draft, [['Local', 'Only in this datacenter', 'flag']], edited)]];
 }

@@ -2,19 +2,20 @@
 // text as JSON if it has none.
 
 import { h } from './view.js';
-import { ask, escape_path, explain, get, put, send } from './api.js';
+import { escape_path, explain, get, put, send } from './api.js';
 import { form_fields, FORMS } from './entry_forms.js';
+import { access_test } from './explain_access.js';
 import { moment, parse_json, write_json } from './format.js';
-import { grant_editor, grants_of, read_choices } from './grant_forms.js';
+import { grant_editor, grants_of, read_choices, variables_of } from './grant_forms.js';
 import {
   button, chips, copy_button, copyable, dialog, facts, field, form, heading, none, not_yet, notice,
   row, settle, shown, submit_row, url,
 } from './parts.js';
-import { allowed, ENTRIES, record_url } from './records.js';
+import { ENTRIES, record_url } from './records.js';
 import { json_fault } from './syntax.js';
 import { masked, unmasked } from './private_keys.js';
 
-const path_to = (kind, id) => escape_path(`${kind.path}/${id}`);
+const path_to = (kind, id) => escape_path(`${kind.named_path || kind.path}/${id}`);
 
 const HIDDEN = '<hidden>'; // the secret, for those who may not write tokens
 
@@ -53,6 +54,7 @@ export function open_record(view, kind, id) {
       const rest = Object.entries(one).filter(([name]) => !OWN.includes(name));
       view.base = view.data = masked_record(Object.fromEntries(rest));
       if (copied && one.Name) view.base.Name = `${one.Name}-copy`;
+      if (copied && one.TemplateName) view.base.TemplateName = `${copied.split('/').pop()}-copy`;
     }).catch(error => { view.error = error; }).finally(view.redraw);
 }
 
@@ -107,34 +109,21 @@ function ask_to_delete(view, kind, id) {
     }, { class: 'danger' }), button('Cancel', close))));
 }
 
-// -- what a token may do
+// -- the preview of a template
 
-const ASKED = ['key', 'service', 'node', 'session', 'query', 'event', 'agent', 'intention',
-  'operator', 'acl', 'keyring'];
-
-async function judge(view, { Resource, Access, Segment }) {
-  const asked = { Resource: Resource.value, Access: Access.value, Segment: Segment.value };
-  try {
-    const { body } = await ask('/v1/internal/acl/authorize', {
-      method: 'POST', body: JSON.stringify([asked]), as: view.data.SecretID });
-    view.judged = [allowed(body[0].Allow), ` ${asked.Access} ${asked.Resource} `,
-      shown(asked.Segment)];
-  } catch (error) {
-    view.judged = explain(error).text;
-  }
+async function preview(view, id, of) {
+  const values = JSON.stringify(Object.fromEntries(new FormData(of)));
+  view.preview = await send('POST', escape_path(`/v1/acl/templated-policy/preview/${id}`), {},
+    values).then(policy => policy.Rules.trim(), error => explain(error).text);
   view.redraw();
 }
 
-const choice = (name, label, list) => h('select', { name, 'aria-label': label },
-  list.map(one => h('option', { key: one, value: one }, one)));
-
-const question = view => h('section', { key: 'question' },
-  h('h2', null, 'Test this token’s permissions'),
-  form(of => judge(view, of.elements), row(choice('Access', 'Access', ['read', 'write', 'list']),
-    choice('Resource', 'Resource', ASKED),
-    h('input', { name: 'Segment', class: 'find', 'aria-label': 'Name', placeholder: 'Name' }),
-    h('button', { type: 'submit' }, 'Test'),
-    h('span', { role: 'status' }, view.judged))));
+const template_preview = (view, id) => h('section', { key: 'preview' },
+  h('h2', null, 'Preview the saved rules'),
+  form(of => preview(view, id, of),
+    variables_of(view.data).map(name => field(`Value of ${name}`, { name, class: 'short' })),
+    row(h('button', { type: 'submit' }, 'Preview'))),
+  view.preview && h('pre', { role: 'status' }, view.preview));
 
 // -- the form
 
@@ -189,10 +178,16 @@ const token_facts = (view, token) => facts(
   ['Policies and identities', grants_of(token).length ? chips(grants_of(token)) : 'none']);
 
 export function draw_record(view, kind, id) {
-  const title = id ? view.data?.Name || view.data?.Description || id : `New ${kind.one}`;
+  const title = !id ? `New ${kind.one}`
+    : view.data?.Name || view.data?.TemplateName || view.data?.Description || id;
   const waiting = not_yet(view, notice('quiet', none(`No such ${kind.one}`)));
   if (waiting) return [heading(view, shown(title)), waiting];
   const base = view.base ||= view.data;
+  const clone = id
+    && h('a', { class: 'button', href: record_url(kind, '', { new: '', copy: id }) }, 'Clone');
+  if (kind.at === 'templates' && id.startsWith('builtin/'))
+    return [heading(view, shown(title)), h('p', null, base.Description),
+      h('pre', null, base.Template.trim()), row(clone), template_preview(view, id)];
   const source = kind.fields ? base : { text: write_json(base, '  ') };
   return [heading(view, shown(title)),
     id && kind.at === 'tokens' && token_facts(view, base),
@@ -203,8 +198,8 @@ export function draw_record(view, kind, id) {
           : (kind.fields || [as_text]).map(one => text_field(view, source, one)),
       view.problem && notice('bad', 'Not saved', view.problem),
       submit_row(id ? 'Save' : 'Create', () => view.go(record_url(kind)))),
-    id && row(
-      h('a', { class: 'button', href: record_url(kind, '', { new: '', copy: id }) }, 'Clone'),
+    id && row(clone,
       button('Delete …', () => ask_to_delete(view, kind, id), { class: 'danger' })),
-    id && kind.at === 'tokens' && base.SecretID !== HIDDEN && question(view)];
+    id && kind.at === 'tokens' && access_test(view),
+    id && kind.at === 'templates' && template_preview(view, id)];
 }

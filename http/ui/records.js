@@ -2,7 +2,7 @@
 
 import { h } from './view.js';
 import { moment } from './format.js';
-import { grants_of } from './grant_forms.js';
+import { grants_of, variables_of } from './grant_forms.js';
 import { fitting_chips, link, shown, status, url } from './parts.js';
 import { rules_fault } from './rules.js';
 
@@ -39,6 +39,16 @@ export const kinds = {
     fields: [{ name: 'Name', required: true }, description,
       { name: 'Rules', is_long: true, fault: rules_fault }],
     columns: kind => [named(kind, one => one.Name), described],
+  },
+  templates: {
+    title: 'Templates', one: 'policy template', list: '/v1/acl/templated-policies',
+    path: '/v1/acl/templated-policy', named_path: '/v1/acl/templated-policy/name',
+    id: one => one.TemplateName, is_acl: true,
+    blank: { Template: 'key_prefix "apps/{{.Name}}/" {\n  policy = "write"\n}\n' },
+    fields: [{ name: 'TemplateName', label: 'Name', required: true }, description,
+      { name: 'Template', label: 'Rules', is_long: true, fault: rules_fault }],
+    columns: kind => [named(kind, one => one.TemplateName),
+      { title: 'Variables', cell: one => variables_of(one).join(', ') }, described],
   },
   roles: {
     title: 'Roles', one: 'role', list: '/v1/acl/roles', path: '/v1/acl/role',
