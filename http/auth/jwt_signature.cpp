@@ -1,5 +1,6 @@
 #include "http/auth/jwt_signature.hpp"
 
+#include "http/json/base64.hpp"
 #include "http/pki/certificates.hpp"
 
 #include <openssl/core_names.h>
@@ -192,6 +193,33 @@ bool verify_signature(const std::string& pem, std::string_view algorithm,
           text.size()) == 1;
   ERR_clear_error();
   return is_valid;
+}
+
+std::optional<std::string> sign_rs256_jwt(std::string_view claims_json,
+                                          const std::string& key_pem) {
+  auto message = encode_base64url(R"({"alg":"RS256","typ":"JWT"})") + "." +
+                 encode_base64url(claims_json);
+  std::unique_ptr<BIO, decltype(&BIO_free)> source(
+      BIO_new_mem_buf(key_pem.c_str(), -1), &BIO_free);
+  char passphrase[] = ""; // keeps OpenSSL from prompting for one
+  private_key_ptr key(
+      PEM_read_bio_PrivateKey(source.get(), nullptr, nullptr, passphrase));
+  std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> digest(
+      EVP_MD_CTX_new(), &EVP_MD_CTX_free);
+  std::size_t size = key ? EVP_PKEY_get_size(key.get()) : 0;
+  std::string signature(size, '\0');
+  bool is_signed =
+      key && digest && EVP_PKEY_is_a(key.get(), "RSA") &&
+      EVP_DigestSignInit(digest.get(), nullptr, EVP_sha256(), nullptr,
+                         key.get()) == 1 &&
+      EVP_DigestSign(digest.get(),
+                     reinterpret_cast<unsigned char*>(signature.data()), &size,
+                     reinterpret_cast<const unsigned char*>(message.data()),
+                     message.size()) == 1;
+  ERR_clear_error();
+  if (!is_signed)
+    return std::nullopt;
+  return message + "." + encode_base64url(signature);
 }
 
 } // namespace praetor::http

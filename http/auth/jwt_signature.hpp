@@ -3,6 +3,7 @@
 // Verifies signatures of JSON Web Tokens (RFC 7518, section 3) by public keys
 // only: tokens with a shared secret, and unsigned ones, are never valid.
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,5 +29,9 @@ std::string ed25519_key_pem(std::string_view bytes);
 /// if the algorithm needs another kind of key.
 bool verify_signature(const std::string& pem, std::string_view algorithm,
                       std::string_view text, std::string_view signature);
+
+/// Returns a signed JWT, or nothing if the key is not a private RSA key.
+std::optional<std::string> sign_rs256_jwt(std::string_view claims_json,
+                                          const std::string& key_pem);
 
 } // namespace praetor::http

@@ -1,15 +1,11 @@
 // Finds Google Compute Engine instances by network tag or label.
 
+#include "http/auth/jwt_signature.hpp"
 #include "http/cloud/provider.hpp"
-#include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/pattern.hpp"
-#include "http/pki/certificates.hpp"
 #include "protocol/base/ascii.hpp"
-
-#include <openssl/err.h>
-#include <openssl/pem.h>
 
 #include <algorithm>
 
@@ -28,41 +24,6 @@ external_request gce_metadata(const external_io& io, const char* path) {
   return {.url = "http://" + host + "/computeMetadata/v1/" + path,
           .headers = {{"Metadata-Flavor", "Google"}},
           .is_metadata = true};
-}
-
-std::string jwt_segment(std::string_view bytes) {
-  auto text = encode_base64(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
-}
-
-result<std::string> sign_rs256_jwt(const boost::json::object& claims,
-                                   const std::string& key_pem) {
-  auto message = jwt_segment(R"({"alg":"RS256","typ":"JWT"})") + "." +
-                 jwt_segment(canonical_json(claims));
-  std::unique_ptr<BIO, decltype(&BIO_free)> source(
-      BIO_new_mem_buf(key_pem.c_str(), -1), &BIO_free);
-  char passphrase[] = ""; // keeps OpenSSL from prompting for one
-  private_key_ptr key(
-      PEM_read_bio_PrivateKey(source.get(), nullptr, nullptr, passphrase));
-  std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> digest(
-      EVP_MD_CTX_new(), &EVP_MD_CTX_free);
-  std::size_t size = key ? EVP_PKEY_get_size(key.get()) : 0;
-  std::string signature(size, '\0');
-  bool is_signed =
-      key && digest && EVP_PKEY_is_a(key.get(), "RSA") &&
-      EVP_DigestSignInit(digest.get(), nullptr, EVP_sha256(), nullptr,
-                         key.get()) == 1 &&
-      EVP_DigestSign(digest.get(),
-                     reinterpret_cast<unsigned char*>(signature.data()), &size,
-                     reinterpret_cast<const unsigned char*>(message.data()),
-                     message.size()) == 1;
-  ERR_clear_error();
-  if (!is_signed)
-    return bad_input("private_key is not a PEM-encoded RSA key");
-  return message + "." + jwt_segment(signature);
 }
 
 result<external_request> gce_token_request(const std::string& credentials_json,
@@ -85,14 +46,15 @@ result<external_request> gce_token_request(const std::string& credentials_json,
         "type \"" + field("type") +
         "\" is not supported; use service_account or authorized_user");
   auto assertion = sign_rs256_jwt(
-      {{"iss", field("client_email")},
-       {"scope", "https://www.googleapis.com/auth/compute.readonly"},
-       {"aud", url},
-       {"iat", now},
-       {"exp", now + assertion_seconds}},
+      canonical_json(boost::json::object{
+          {"iss", field("client_email")},
+          {"scope", "https://www.googleapis.com/auth/compute.readonly"},
+          {"aud", url},
+          {"iat", now},
+          {"exp", now + assertion_seconds}}),
       field("private_key"));
   if (!assertion)
-    return assertion.failure();
+    return bad_input("private_key is not a PEM-encoded RSA key");
   return form_post(
       url, {{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"},
             {"assertion", *assertion}});

@@ -1,5 +1,6 @@
 #include "http/json/base64.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <cstring>
@@ -153,6 +154,14 @@ result<std::string> decode_base64url(std::string_view text) {
     out += static_cast<char>((bits >> count) & 0xff);
   }
   return out;
+}
+
+std::string encode_base64url(std::string_view bytes) {
+  auto text = encode_base64(bytes);
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
 }
 
 } // namespace praetor::http

@@ -11,6 +11,8 @@ namespace praetor::http {
 
 void append_base64(std::string& out, std::string_view bytes);
 std::string encode_base64(std::string_view bytes);
+/// Uses the URL alphabet, without padding.
+std::string encode_base64url(std::string_view bytes);
 
 /// The bytes behind standard base64; line breaks are skipped. The error reads
 /// as Go's: "illegal base64 data at input byte 3".
