@@ -23,6 +23,7 @@ enum class read_form : std::uint8_t {
   events,            // of changes, one after the other
   topology,          // who calls whom in the mesh
   imported_services, // of all peerings
+  with_user,         // a global token with its user
 };
 
 /// A read of the replicated state. `cache_key` names the answer: equal keys

@@ -138,10 +138,17 @@ result<model::rights> access_control::rights_here(const std::string& secret,
 
 std::string access_control::accessor_of(const std::string& secret,
                                         const storage::state& state) const {
+  return identify(secret, state).first;
+}
+
+std::pair<std::string, std::string>
+access_control::identify(const std::string& secret,
+                         const storage::state& state) const {
   if (auto token = state.acl.token_of_secret(secret))
-    return token->accessor;
-  auto* found = find(secret);
-  return found ? found->accessor : std::string();
+    return {token->accessor, token->user};
+  if (auto* found = find(secret))
+    return {found->accessor, found->user};
+  return {};
 }
 
 bool access_control::must_ask(const std::string& secret) const {
@@ -189,7 +196,8 @@ void access_control::doubt(const std::string& secret) {
 
 void access_control::learn(const std::string& secret,
                            const result<std::string>& rules,
-                           std::string accessor, std::optional<span> lifetime) {
+                           std::string accessor, std::optional<span> lifetime,
+                           std::string user) {
   PRAETOR_ASSERT(rules_.asks_others);
   bool is_down = !rules && rules.failure().code != errc::denied;
   if (is_down && find(secret) && rules_.while_down == down_policy::extend_cache)
@@ -202,6 +210,7 @@ void access_control::learn(const std::string& secret,
   changes_ += is_new ? 1 : 0;
   made.text_hash = hash;
   made.accessor = std::move(accessor);
+  made.user = std::move(user);
   made.is_told = static_cast<bool>(rules);
   made.version = 0; // of no state
   made.records = {};

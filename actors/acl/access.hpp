@@ -66,6 +66,9 @@ inline const std::string& replication_secret(const own_tokens& all) {
 /// Beside a token's rules, servers tell its public id in this header.
 inline constexpr const char* accessor_header = "X-Consul-Accessor";
 
+/// The user of the token, if it has one.
+inline constexpr const char* user_header = "X-Praetor-User";
+
 /// The time until the token expires, if it does, as a duration.
 inline constexpr const char* lifetime_header = "X-Consul-Token-Lifetime";
 
@@ -123,6 +126,9 @@ public:
   /// The public id of a token whose rights are known; empty: there is none.
   std::string accessor_of(const std::string& secret,
                           const storage::state& state) const;
+  /// The accessor and the user of a token whose permissions are known.
+  std::pair<std::string, std::string>
+  identify(const std::string& secret, const storage::state& state) const;
   /// Moves whenever rights may have changed.
   std::uint64_t version(const storage::state& state) const {
     return acl_version(state) + changes_;
@@ -145,7 +151,8 @@ public:
   /// What they said: rules as text. `errc::denied`: there is no such token;
   /// any other failure: nobody could be asked.
   void learn(const std::string& secret, const result<std::string>& rules,
-             std::string accessor = {}, std::optional<span> lifetime = {});
+             std::string accessor = {}, std::optional<span> lifetime = {},
+             std::string user = {});
   /// Has them asked again: what they said may be outdated.
   void doubt(const std::string& secret);
   /// Whether the state says what the token allows.
@@ -176,6 +183,7 @@ private:
     instant until{};                    // what others said
     std::size_t text_hash = 0;          // the same
     std::string accessor;               // the same
+    std::string user;                   // the same
     bool is_told = false;               // the response had rules
     std::string unparsed_rules;         // those, if they have an error
     std::optional<instant> valid_until; // of a token that expires

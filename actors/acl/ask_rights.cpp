@@ -31,18 +31,19 @@ void ask_rights(caf::scheduled_actor* self, const rights_source& with,
     return then();
   auto target = "/v1/internal/acl/rules?datacenter=" +
                 http::encode_query(access->rules().datacenter);
-  ask_keeper(
-      self, with, {.target = target, .token = token},
-      [access, token,
-       then = std::move(then)](const http::api_response& response) {
-        auto lifetime = parse_duration(response.header_value(lifetime_header));
-        access->learn(token,
-                      response.is_ok() ? result(response.body)
-                                       : response.failure(),
-                      response.header_value(accessor_header),
-                      lifetime ? std::optional(*lifetime) : std::nullopt);
-        then();
-      });
+  ask_keeper(self, with, {.target = target, .token = token},
+             [access, token,
+              then = std::move(then)](const http::api_response& response) {
+               auto lifetime =
+                   parse_duration(response.header_value(lifetime_header));
+               access->learn(token,
+                             response.is_ok() ? result(response.body)
+                                              : response.failure(),
+                             response.header_value(accessor_header),
+                             lifetime ? std::optional(*lifetime) : std::nullopt,
+                             response.header_value(user_header));
+               then();
+             });
 }
 
 } // namespace praetor::actors

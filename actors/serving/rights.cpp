@@ -117,10 +117,20 @@ bool is_trusted_agent(const serving_parts& with, const std::string& token) {
 model::author author_of(const open_request& to, const serving_parts& with,
                         const std::string& token) {
   auto by = to.requester();
-  if (with.access && by.accessor.empty()) {
-    auto newest = with.readers->newest();
-    by.accessor = with.access->accessor_of(token, *newest);
+  if (!with.access)
+    return by;
+  auto newest = with.readers->newest();
+  auto [accessor, user] = with.access->identify(token, *newest);
+  // An agent may name its client's token, but never the user.
+  if (by.accessor.empty())
+    by.accessor = std::move(accessor);
+  else if (by.accessor != accessor) {
+    auto named = newest->acl.token(by.accessor);
+    user = named ? named->user : "";
   }
+  if (!user.empty() && with.readers->source().gossip.features().allows(
+                           model::feature_id::single_sign_on))
+    by.user = std::move(user);
   return by;
 }
 

@@ -103,8 +103,10 @@ struct acl_service {
     auto tell = [&](std::string rules, std::optional<span> lifetime) {
       auto out =
           std::make_shared<http::rendered>(*http::text_reply(std::move(rules)));
-      out->headers.push_back(
-          {accessor_header, with.access->accessor_of(token, *newest)});
+      auto [accessor, user] = with.access->identify(token, *newest);
+      out->headers.push_back({accessor_header, accessor});
+      if (!user.empty())
+        out->headers.push_back({user_header, user});
       if (lifetime)
         out->headers.push_back({lifetime_header, format_duration(*lifetime)});
       to.answer(out);

@@ -122,7 +122,9 @@ std::string change_author(const json::value& change) {
   std::string out;
   if (auto token = text_of(by, "AccessorID"); !token.empty())
     out = "token " + token;
-  if (auto description = text_of(by, "Description"); !description.empty())
+  if (auto user = text_of(by, "User"); !user.empty())
+    out = "user " + user + ", " + out;
+  else if (auto description = text_of(by, "Description"); !description.empty())
     out = '"' + description + "\" (" + out + ")";
   if (auto address = text_of(by, "Address"); !address.empty())
     out += (out.empty() ? "" : ", ") + address;

@@ -37,6 +37,7 @@ constexpr member token[] = {
     {"TemplatedPolicies", records, true, templated_policy},
     {"Local", boolean},
     {"AuthMethod", text, true},
+    {"User", text, true},
     {"ExpirationTTL", integer, true}, // nanoseconds
     {"ExpirationTime", time, true},
     {"CreateTime", time},
@@ -59,6 +60,7 @@ constexpr member token_entry[] = {
     {"TemplatedPolicies", records, true, templated_policy},
     {"Local", boolean},
     {"AuthMethod", text, true},
+    {"User", text, true},
     {"ExpirationTime", time, true},
     {"CreateTime", time},
     {"Hash", bytes},

@@ -98,6 +98,8 @@ void write_shown(json_writer& json, const model::acl_token& x) {
   write_grants(json, x.grants);
   write_names(json, "Roles", x.roles);
   json.field("AuthMethod", x.auth_method);
+  if (!x.user.empty())
+    json.field("User", x.user);
   json.field("Local", x.local);
   json.end_object();
 }
@@ -192,6 +194,8 @@ void write(json_writer& json, const model::change& one,
   if (one.by) {
     json.begin_object();
     json.field("AccessorID", one.by->accessor);
+    if (!one.by->user.empty() && !found.hides_users)
+      json.field("User", one.by->user);
     if (auto token = found.token_descriptions.find(one.by->accessor);
         token != found.token_descriptions.end() && !token->second.empty())
       json.field("Description", token->second);

@@ -39,6 +39,8 @@ read_linked(const call& c, acl_kind kind,
 // With all that the token is linked to, if the client wants that.
 action expanded(const call& c, action asked) {
   auto* out = std::get_if<read_action>(&asked);
+  if (out && c.from.has_query("user"))
+    out->form = read_form::with_user;
   if (!out || !c.from.has_query("expanded"))
     return asked;
   auto value = c.from.query_value("expanded");
@@ -82,6 +84,10 @@ action put_token(const call& c) {
   change.policies = std::move(given->policies);
   change.roles = std::move(given->roles);
   change.ttl = given->ttl;
+  // An update may repeat the user that a read has returned.
+  if (c.rest.empty() && !change.token.user.empty())
+    return bad_request("User field is disallowed outside of an OIDC login");
+  change.token.user.clear();
   change.now = c.node.wall_time();
   auto& token = change.token;
   if (auto ok = normalize_templates(token.grants.templates); !ok)

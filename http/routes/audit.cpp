@@ -25,6 +25,8 @@ void write_holder(json_writer& json, const token_holder& who) {
   json.begin_object();
   json.field("accessor_id", who.accessor);
   json.field("description", within_limit(who.description));
+  if (!who.user.empty())
+    json.field("user", who.user);
   if (who.made != 0)
     json.field("create_time", format_rfc3339(who.made));
   json.end_object();
@@ -68,7 +70,7 @@ token_holder read_holder(std::string_view token) {
     return {};
   auto made = parse_rfc3339(text_of(*given, "CreateTime"));
   return {text_of(*given, "AccessorID"), text_of(*given, "Description"),
-          made ? *made : 0};
+          made ? *made : 0, text_of(*given, "User")};
 }
 
 bool is_audited(const request& asked, int status) {

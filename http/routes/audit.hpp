@@ -15,7 +15,8 @@ inline constexpr std::size_t audit_text_bytes_max = 4096;
 struct token_holder {
   std::string accessor; // empty: no token that is known
   std::string description;
-  wall_ns made = 0; // 0: not known
+  wall_ns made = 0;      // 0: not known
+  std::string user = {}; // only after an OIDC login
   friend bool operator==(const token_holder&, const token_holder&) = default;
 };
 

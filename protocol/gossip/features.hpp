@@ -40,6 +40,8 @@ inline constexpr std::array features = {
             "the agent CA, join tokens and hosts of `praetor cluster`"},
     feature{"policy-templates", "ft_pt", "policy_templates_since",
             "custom ACL policy templates"},
+    feature{"single-sign-on", "ft_so", "single_sign_on_since",
+            "auth methods of type oidc, and the users of tokens and changes"},
 };
 
 /// The value of a server that never ran an earlier release.

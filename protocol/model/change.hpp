@@ -128,6 +128,7 @@ struct change_answer {
   bool is_truncated = false; // more changes match than a response may have
   /// The descriptions of the authors' tokens, by accessor ID.
   std::map<std::string, std::string> token_descriptions;
+  bool hides_users = false; // of the authors
 };
 
 struct failure_onset {

@@ -96,6 +96,10 @@ status ttl_gate(command& /*proposed*/, feature_set enabled) {
 
 status acl_gate(command& proposed, feature_set enabled) {
   auto& change = std::get<acl_change>(proposed);
+  if (auto ok =
+          pass_sign_on_gate(change, enabled.allows(feature_id::single_sign_on));
+      !ok)
+    return ok;
   if (!enabled.allows(feature_id::later_records) && is_of_later_release(change))
     return closed_gate_error();
   if (!enabled.allows(feature_id::policy_templates) && writes_template(change))

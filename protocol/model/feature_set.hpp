@@ -13,6 +13,7 @@ enum class feature_id : std::uint8_t {
   large_restores,
   enrollment,
   policy_templates,
+  single_sign_on,
 };
 
 /// The features that all servers have. By default, none is blocked.

@@ -159,6 +159,27 @@ inline void field(archive::plain<archive::reader>& v, std::string& text,
   first.resize(end);
 }
 
+// A third field follows the second in the same way. It must be printable.
+inline constexpr char third_mark = '\3';
+
+inline void field(archive::plain<archive::writer>& v, const std::string& text,
+                  const std::string& first, const std::string& second,
+                  const std::string& third) {
+  if (third.empty() && second.find(third_mark) == second.npos)
+    return field(v, text, first, second);
+  const auto both = second + third_mark + third;
+  field(v, text, first, both);
+}
+inline void field(archive::plain<archive::reader>& v, std::string& text,
+                  std::string& first, std::string& second, std::string& third) {
+  field(v, text, first, second);
+  auto end = second.rfind(third_mark);
+  if (end == second.npos)
+    return third.clear();
+  third = second.substr(end + 1);
+  second.resize(end);
+}
+
 } // namespace later
 
 /// A map or a text of the user's, and in the log later fields with it.

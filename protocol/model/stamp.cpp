@@ -11,12 +11,13 @@ namespace praetor::model {
 namespace {
 
 constexpr char stamp_tag = '\x80';
+constexpr char author_user_mark = '\1';
 constexpr std::size_t time_bytes = 8;
 
 std::string begin(const stamp& when, std::size_t more) {
   PRAETOR_ASSERT(when.at > 0);
   static const author nobody;
-  auto& [accessor, node, address] = when.by ? *when.by : nobody;
+  auto& [accessor, node, address, user] = when.by ? *when.by : nobody;
   std::string bytes;
   // The lengths of the texts take a few bytes, too.
   constexpr std::size_t lengths = 16;
@@ -25,7 +26,11 @@ std::string begin(const stamp& when, std::size_t more) {
   byte_writer out(bytes);
   out.u8(static_cast<std::uint8_t>(stamp_tag));
   out.u64(static_cast<std::uint64_t>(when.at));
-  for (auto* one : {&accessor, &node, &address})
+  if (user.empty())
+    out.bytes(accessor);
+  else
+    out.bytes(stored_accessor(*when.by));
+  for (auto* one : {&node, &address})
     out.bytes(*one);
   return bytes;
 }
@@ -38,7 +43,7 @@ bool take_stamp(std::string_view& entry, const author_ptr& likely,
     return true;
   byte_reader in(entry.substr(1));
   into.at = static_cast<wall_ns>(in.u64());
-  auto accessor = in.view();
+  auto [accessor, user] = split_accessor(in.view());
   auto node = in.view();
   auto address = in.view();
   entry.remove_prefix(entry.size() - in.left());
@@ -47,15 +52,29 @@ bool take_stamp(std::string_view& entry, const author_ptr& likely,
   if (accessor.empty() && node.empty() && address.empty())
     return true;
   bool is_known = likely && likely->accessor == accessor &&
-                  likely->node == node && likely->address == address;
+                  likely->node == node && likely->address == address &&
+                  likely->user == user;
   into.by = is_known ? likely
                      : std::make_shared<const author>(
                            author{std::string(accessor), std::string(node),
-                                  std::string(address)});
+                                  std::string(address), std::string(user)});
   return true;
 }
 
 } // namespace
+
+std::string stored_accessor(const author& by) {
+  return by.user.empty() ? by.accessor
+                         : by.accessor + author_user_mark + by.user;
+}
+
+std::pair<std::string_view, std::string_view>
+split_accessor(std::string_view stored) {
+  auto mark = stored.find(author_user_mark);
+  if (mark == stored.npos)
+    return {stored, {}};
+  return {stored.substr(0, mark), stored.substr(mark + 1)};
+}
 
 std::string with_stamp(const stamp& when, std::string_view command) {
   PRAETOR_ASSERT(!command.empty() && command[0] != stamp_tag);

@@ -20,9 +20,17 @@ struct author {
   std::string accessor; // of the token
   std::string node;     // the agent that was asked
   std::string address;  // of the client, without its port
+  std::string user =
+      {}; // of the token, which may expire before the change does
   friend auto operator<=>(const author&, const author&) = default;
 };
 using author_ptr = std::shared_ptr<const author>;
+
+/// The log and the history store the user, if any, after the accessor.
+std::string stored_accessor(const author& by);
+/// Returns the accessor and the user.
+std::pair<std::string_view, std::string_view>
+split_accessor(std::string_view stored);
 
 /// The longest address that is kept; a name of a node may be longer.
 inline constexpr std::size_t author_address_bytes_max = 64;

@@ -92,7 +92,7 @@ void write_line(http_session_ptr self, const http::rendered* answer,
 http::token_holder holder_of(const model::acl_token_ptr& token) {
   if (!token)
     return {};
-  return {token->accessor, token->description, token->made};
+  return {token->accessor, token->description, token->made, token->user};
 }
 
 // A server is asked whose the token is: the state here does not say it.

@@ -102,6 +102,7 @@ std::string describe_token(const json::value& token, acl_view view) {
   to.line("Description", text_of(token, "Description"));
   to.line("Local", yes_or_no("Local"));
   to.line_unless_empty("Auth Method", text_of(token, "AuthMethod"));
+  to.line_unless_empty("User", text_of(token, "User"));
   to.line("Create Time", go_time(text_of(token, "CreateTime")));
   to.line_unless_empty("Expiration Time",
                        go_time(text_of(token, "ExpirationTime")));

@@ -147,7 +147,7 @@ result<token_request> read_acl_token(std::string_view body) {
   auto fields = [&](json_field& f) {
     acl_reader reader{{f}, &out.policies, &out.roles, "ACLToken"};
     reader.field("ExpirationTTL", out.ttl, model::blank::left_out);
-    return reader.matches(token);
+    return reader.matches(token) || f.string("User", token.user);
   };
   auto ok = parts::read_struct(body, token_type, "", fields);
   if (!ok)

@@ -84,6 +84,8 @@ struct acl_token {
   std::string name; // for people, as the description
   /// The datacenter of a local token. Empty: the one that stores the token.
   std::string datacenter = {};
+  /// The person whom an OIDC provider has authenticated. No request can set it.
+  std::string user = {};
   friend bool operator==(const acl_token&, const acl_token&) = default;
 };
 
@@ -129,6 +131,8 @@ struct acl_binding_rule {
                          const acl_binding_rule&) = default;
 };
 
+inline constexpr const char* oidc_method_type = "oidc";
+
 struct acl_auth_method {
   std::string name;
   std::string type;
@@ -139,6 +143,9 @@ struct acl_auth_method {
   std::string config_json;
   modify_index created = 0;
   modify_index modified = 0;
+  /// Signs the `state` of OIDC logins. The API never returns it. It is empty
+  /// for other types, and for a method that was imported from Consul.
+  std::string state_key = {};
   friend bool operator==(const acl_auth_method&,
                          const acl_auth_method&) = default;
 };
@@ -195,7 +202,9 @@ struct acl_token_put {
   kind how = kind::create;
   span ttl{}; // lifetime of a new token; not with `token.expires`
   wall_ns now = 0;
-  std::string source; // accessor of the token to clone, or old secret
+  /// The accessor of the token to clone, the old secret, or the ID of an OIDC
+  /// login, which is accepted only once.
+  std::string source;
   /// Links to policies and roles. They are resolved when the command is
   /// applied, so `token` itself has none.
   std::vector<acl_link> policies;

@@ -109,11 +109,12 @@ void describe_end(V& v, Hash& hash, Index& created, Index& modified) {
 template <class V, is_a<acl_token> T>
 void describe(V& v, T& x) {
   auto& [accessor, secret, description, grants, roles, local, method, expires,
-         made, type, rules, hash, created, modified, title, datacenter] = x;
+         made, type, rules, hash, created, modified, title, datacenter, user] =
+      x;
   v.field("AccessorID", accessor, blank::shown);
   v.field("SecretID", secret_text{secret}, blank::shown);
   field_with_later(v, "Description", description, blank::shown, title,
-                   datacenter);
+                   datacenter, user);
   if constexpr (!requires { V::is_in_log_order; })
     v.field("Name", title, blank::left_out);
   describe_policies(v, grants);
@@ -178,7 +179,7 @@ void describe(V& v, T& x) {
 template <class V, is_a<acl_auth_method> T>
 void describe(V& v, T& x) {
   auto& [name, type, display_name, description, max_ttl, locality, config,
-         created, modified] = x;
+         created, modified, state_key] = x;
   swapped(
       v,
       [&] {
@@ -189,7 +190,10 @@ void describe(V& v, T& x) {
       },
       [&] { v.field("MaxTokenTTL", x.max_token_ttl, blank::left_out); });
   v.field("TokenLocality", locality, blank::left_out);
-  v.detail("Config", object_text{config}, blank::shown);
+  if constexpr (requires { V::is_in_log_order; })
+    later::field(v, config, state_key);
+  else
+    v.detail("Config", object_text{config}, blank::shown);
   v.field("CreateIndex", created, blank::shown);
   v.field("ModifyIndex", modified, blank::shown);
 }

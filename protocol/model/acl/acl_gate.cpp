@@ -63,6 +63,21 @@ status pass_acl_gate(acl_change& change, bool is_open) {
   return {};
 }
 
+status pass_sign_on_gate(acl_change& change, bool is_open) {
+  if (is_open)
+    return {};
+  auto* token = std::get_if<acl_token_put>(&change.what);
+  auto* method = std::get_if<acl_auth_method_put>(&change.what);
+  if ((method && method->method.type == oidc_method_type) ||
+      (token && token->how == acl_token_put::kind::login &&
+       !token->source.empty()))
+    return acl_gate_closed(
+        "auth methods of type oidc (feature single-sign-on)");
+  if (token)
+    token->token.user.clear();
+  return {};
+}
+
 void templates_to_identities(acl_grants& grants,
                              const std::string& datacenter) {
   for (auto& link : std::exchange(grants.templates, {})) {

@@ -20,6 +20,10 @@ bool writes_template(const acl_change& change);
 /// The error for such a change while the gate `policy-templates` is closed.
 error template_gate_closed();
 
+/// The gate `single-sign-on`. While it is closed, a replicated token loses its
+/// user instead of being rejected.
+status pass_sign_on_gate(acl_change& change, bool is_open);
+
 /// The grants of the token or role that a change writes, or null.
 acl_grants* grants_of(acl_change& change);
 

@@ -128,7 +128,8 @@ struct by_rights {
   void operator()(change_answer_ptr& found) const {
     auto seen = *found;
     erase_hidden_changes(who, seen.changes);
-    if (!who.allows(resource::acl, access::read))
+    seen.hides_users = !who.allows(resource::acl, access::read);
+    if (seen.hides_users)
       seen.token_descriptions.clear();
     found = std::make_shared<const change_answer>(std::move(seen));
   }

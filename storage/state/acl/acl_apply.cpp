@@ -248,7 +248,10 @@ status acl_changer::operator()(const model::acl_auth_method_put& asked) {
       return bad_input("the Type field of an Auth Method is immutable");
     made.created = old->created;
   }
-  if (made.type != "jwt" && made.type != "kubernetes")
+  // Logs of earlier releases may have such a method, which they rejected.
+  bool is_oidc = made.type == model::oidc_method_type &&
+                 made.modified == model::by_current_rules;
+  if (made.type != "jwt" && made.type != "kubernetes" && !is_oidc)
     return invalid("Type should be one of: [jwt kubernetes]");
   auto ttl = made.max_token_ttl;
   if (auto limit = model::token_ttl_limit(made.modified); ttl > limit)

@@ -56,15 +56,11 @@ struct acl_proposal_check {
   }
 
   status operator()(const model::acl_auth_method_put& put) const {
-    const auto& type = put.method.type;
-    if (type != "aws-iam" && type != "oidc")
+    if (put.method.type != "aws-iam")
       return {};
     return bad_input(
-        "Invalid Auth Method: Type should be one of: [jwt kubernetes]: " +
-        type +
-        (type == "oidc" ? " is a Consul Enterprise feature"
-                        : " is not supported, because praetor cannot "
-                          "verify AWS identities"));
+        "Invalid Auth Method: Type should be one of: [jwt kubernetes]: aws-iam "
+        "is not supported, because praetor cannot verify AWS identities");
   }
 
   // Unlike in Consul, deleting a missing record succeeds: with status 404,

@@ -19,7 +19,14 @@ enum class acl_part : std::uint8_t {
   role,
   binding_rule,
   auth_method,
+  used_login,
 };
+
+template <class Archive, archive::is_a<used_login> T>
+void fields(Archive& a, T& x) {
+  auto& [id, used_at] = x;
+  in_order(a, id, used_at);
+}
 
 template <class Archive, archive::is_a<acl_table::table_indexes> T>
 void fields(Archive& a, T& x) {
@@ -107,6 +114,9 @@ std::string pack(const model::acl_binding_rule& record) {
 std::string pack(const model::acl_auth_method& record) {
   return pack_as(acl_part::auth_method, record);
 }
+std::string pack(const used_login& record) {
+  return pack_as(acl_part::used_login, record);
+}
 
 status acl_table::restore(std::string_view bytes, modify_index newest) {
   archive::reader in{byte_reader(bytes)};
@@ -129,6 +139,14 @@ status acl_table::restore(std::string_view bytes, modify_index newest) {
     return take<model::acl_binding_rule>(*this, in);
   case acl_part::auth_method:
     return take<model::acl_auth_method>(*this, in);
+  case acl_part::used_login: {
+    auto login = std::make_shared<used_login>();
+    fields(in, *login);
+    if (in.failed() || !in.in.at_end() || login->id.empty() || changed() == 0)
+      return corrupt("a used login", "cannot be decoded");
+    used_logins_.put(login->id, login);
+    return {};
+  }
   }
   return corrupt("a record", "is of an unknown kind");
 }

@@ -6,6 +6,7 @@
 
 #include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
+#include "storage/state/acl/used_logins.hpp"
 #include "storage/state/radix_tree.hpp"
 
 namespace praetor::storage {
@@ -86,6 +87,9 @@ public:
   auto& roles() const { return roles_.records(); }
   auto& binding_rules() const { return binding_rules_.records(); }
   auto& auth_methods() const { return auth_methods_.records(); }
+  bool is_used_login(std::string_view id) const {
+    return used_logins_.find(id) != nullptr;
+  }
   /// The number of all records.
   std::size_t size() const {
     return tokens_.size() + policies_.size() + roles_.size() +
@@ -144,6 +148,7 @@ private:
   acl_records_of<model::acl_binding_rule> binding_rules_;
   acl_records_of<model::acl_auth_method> auth_methods_;
   radix_tree<model::acl_token_ptr> by_end_; // tokens that expire
+  used_logins used_logins_;
   table_indexes indexes_;
 };
 
@@ -159,6 +164,7 @@ std::string pack(const model::acl_policy& record);
 std::string pack(const model::acl_role& record);
 std::string pack(const model::acl_binding_rule& record);
 std::string pack(const model::acl_auth_method& record);
+std::string pack(const used_login& record);
 
 /// The hash of the fields that may change; equal to Consul's.
 std::string hash_of(const model::acl_token& record);
@@ -189,6 +195,7 @@ void acl_table::each_record_from(std::string_view from, Visitor&& visit) const {
   some('c', roles());
   some('d', auth_methods());
   some('e', binding_rules());
+  some('f', used_logins_);
 }
 
 } // namespace praetor::storage

@@ -64,6 +64,12 @@ status acl_changer::operator()(const acl_token_put& asked) {
     return fail(errc::denied,
                 "Permission denied: no binding rule of the auth method grants "
                 "a role, policy or identity to this login");
+  if (asked.how == kind::login && !asked.source.empty()) {
+    if (on_.is_used_login(asked.source))
+      return fail(errc::denied,
+                  "Permission denied: the OAuth state has already been used");
+    add_used_login(on_.used_logins_, {asked.source, asked.now});
+  }
   set(std::move(made));
   return {};
 }
@@ -150,6 +156,7 @@ status acl_changer::check_update(const acl_token_put& asked,
   id = old->accessor;
   made.secret = old->secret;
   made.auth_method = old->auth_method;
+  made.user = old->user;
   made.expires = old->expires;
   made.made = old->made;
   made.created = old->created;

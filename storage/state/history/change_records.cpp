@@ -127,7 +127,11 @@ record_ptr decode_record(model::archive::reader& in, model::change_kind kind) {
 }
 
 void encode_author(model::archive::writer& out, const model::author& author) {
-  for (const auto* text : {&author.accessor, &author.node, &author.address})
+  if (author.user.empty())
+    out.text(author.accessor);
+  else
+    out.text(stored_accessor(author));
+  for (const auto* text : {&author.node, &author.address})
     out.text(*text);
 }
 
@@ -135,6 +139,9 @@ model::author_ptr decode_author(model::archive::reader& in) {
   auto author = std::make_shared<model::author>();
   for (auto* text : {&author->accessor, &author->node, &author->address})
     in.text(*text);
+  auto [accessor, user] = model::split_accessor(author->accessor);
+  author->user = user;
+  author->accessor.resize(accessor.size());
   return author;
 }
 

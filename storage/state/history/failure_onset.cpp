@@ -89,6 +89,8 @@ model::failure_onset find_onset(const state& from,
       auto token = descriptions.find(update.by ? update.by->accessor : "");
       found.token_description =
           token == descriptions.end() ? "" : token->second;
+      if (update.by && !update.by->user.empty() && !page->hides_users)
+        found.token_description = update.by->user;
     }
   return found;
 }
