@@ -104,6 +104,19 @@ struct forward_action {
 /// What access control tells beside its records.
 namespace acl {
 
+/// One of the two requests of an OIDC login.
+struct oidc_step {
+  bool is_callback = false;
+  std::string client_nonce;
+  std::string redirect_uri;
+  std::string meta_json;
+  std::string state;
+  std::string code;
+  std::string issuer; // RFC 9207; optional
+};
+/// The auth methods that the web UI offers for signing in.
+struct oidc_methods {};
+
 /// Credentials for a token.
 struct login {
   std::string auth_method;
@@ -112,6 +125,7 @@ struct login {
   std::string accessor; // of the new token
   std::string secret;
   wall_ns now = 0;
+  std::shared_ptr<const oidc_step> oidc = {}; // replaces `bearer`
 };
 /// Whether the token allows these; all of them are known.
 struct authorization {
@@ -145,8 +159,8 @@ struct explain {
 /// How far this datacenter has copied access control from the primary.
 struct replication {};
 
-using request = std::variant<login, authorize, translate, own_rules, templates,
-                             explain, replication>;
+using request = std::variant<login, oidc_methods, authorize, translate,
+                             own_rules, templates, explain, replication>;
 
 } // namespace acl
 

@@ -258,7 +258,9 @@ void fetch_batch(acl_copier_ptr self, std::size_t which) {
   for (std::size_t slot = 0; slot < count; ++slot) {
     ask_primary(self,
                 kinds[which].one + copy.wanted.front() +
-                    (which == policies ? "?templates" : ""),
+                    (which == policies ? "?templates"
+                     : which == tokens ? "?user"
+                                       : ""),
                 [=](const http::api_response& response) {
                   self->state.copies[which].fetched[slot] = response;
                   if (--*pending == 0)

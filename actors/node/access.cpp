@@ -59,8 +59,12 @@ void node_access::spawn_caller(caf::actor_system& system, io::loop& on) {
     how.headers = {{"Accept", {"application/json"}}};
     if (!asked.bearer.empty())
       how.headers["Authorization"] = {"Bearer " + asked.bearer};
+    if (!asked.basic.empty())
+      how.headers["Authorization"] = {"Basic " + asked.basic};
     if (!asked.body.empty())
-      how.headers["Content-Type"] = {"application/json"};
+      how.headers["Content-Type"] = {asked.is_form
+                                         ? "application/x-www-form-urlencoded"
+                                         : "application/json"};
     how.body = asked.body;
     how.authority = asked.authority;
     how.is_call = true;

@@ -1,15 +1,14 @@
 // Logins by auth methods. What is to be asked of other services, and what the
 // answers mean, `http::credential_check` decides.
 
+#include "actors/serving/logins.hpp"
+
 #include "actors/serving/api_caller.hpp"
-#include "actors/serving/execution.hpp"
-#include "http/auth/credentials.hpp"
+#include "actors/serving/oidc_logins.hpp"
 #include "http/records/acl/render_acl.hpp"
 
 namespace praetor::actors {
 namespace {
-
-using on_identity = std::function<void(const result<model::acl_identity>&)>;
 
 void take_step(const open_request& to, const serving_parts& with,
                http::credential_check_ptr check, result<http::check_step> step,
@@ -18,22 +17,56 @@ void take_step(const open_request& to, const serving_parts& with,
     return done(step.failure());
   if (auto* who = std::get_if<model::acl_identity>(&*step))
     return done(std::move(*who));
-  auto& asked = std::get<http::api_call>(*step);
-  asked.client = to.client();
-  auto caller = caf::actor_cast<api_caller_actor>(with.access->caller());
-  if (!caller)
-    return done(fail(errc::unavailable,
-                     "this agent cannot send requests to " + asked.url));
-  request(to.actor(), caller, at::call::value, std::move(asked))
-      .then(if_awaited<http::api_answer>(
-                to,
+  call_provider(to, with, std::get<http::api_call>(*std::move(step)),
                 [=, &with](const http::api_answer& got) {
                   take_step(to, with, check, check->on_answer(got), done);
-                }),
-            answer_failure(to));
+                });
 }
 
 } // namespace
+
+void call_provider(const open_request& to, const serving_parts& with,
+                   http::api_call call,
+                   const std::function<void(const http::api_answer&)>& done) {
+  call.client = to.client();
+  // All users behind a reverse proxy have one address. Their pending code
+  // exchanges must not exhaust its share for other providers.
+  if (call.is_form)
+    call.client = client_at(
+        call.url, std::to_string(static_cast<std::uint64_t>(call.client)));
+  auto caller = caf::actor_cast<api_caller_actor>(with.access->caller());
+  if (!caller)
+    return done({0, "", "this agent cannot send requests to " + call.url});
+  request(to.actor(), caller, at::call::value, std::move(call))
+      .then(if_awaited<http::api_answer>(to, done), answer_failure(to));
+}
+
+void run_credential_check(const open_request& to, const serving_parts& with,
+                          const http::credential_check_ptr& check,
+                          on_identity done) {
+  take_step(to, with, check, check->begin(), std::move(done));
+}
+
+result<http::write_action>
+login_write(const open_request& to, const serving_parts& with,
+            const http::acl::login& login, const model::acl_auth_method& method,
+            const model::acl_identity& identity, bool pretty) {
+  auto newest = with.readers->newest();
+  auto datacenter = to.acl_datacenter();
+  if (datacenter.empty())
+    datacenter = with.node_context->datacenter;
+  auto write =
+      http::accept_login(login, method, newest->acl.rules_of(method.name),
+                         identity, datacenter, pretty);
+  if (!write)
+    return write;
+  // Binding rules may name policies that do not exist.
+  auto& change = std::get<model::acl_change>(write->command).what;
+  std::erase_if(
+      std::get<model::acl_token_put>(change).policies,
+      [&](auto& link) { return !newest->acl.policy_named(link.name); });
+  return write;
+}
 
 void log_in(const open_request& to, const serving_parts& with,
             const http::acl::login& asked, bool pretty) {
@@ -43,30 +76,20 @@ void log_in(const open_request& to, const serving_parts& with,
     return refuse(to,
                   fail(errc::denied, "ACL not found: auth method \"" +
                                          asked.auth_method + "\" not found"));
+  if (asked.oidc)
+    return log_in_with_oidc(to, with, asked, method, pretty);
   auto check = http::make_check(*method, asked.bearer, asked.now);
   if (!check)
     return refuse(to, check.failure());
-  take_step(to, with, *check, (*check)->begin(),
-            [=, &with](const result<model::acl_identity>& who) {
-              if (!who)
-                return refuse(to, who.failure());
-              auto newest = with.readers->newest();
-              auto datacenter = to.acl_datacenter();
-              if (datacenter.empty())
-                datacenter = with.node_context->datacenter;
-              auto made = http::accept_login(asked, *method,
-                                             newest->acl.rules_of(method->name),
-                                             *who, datacenter, pretty);
-              if (!made)
-                return refuse(to, made.failure());
-              // Binding rules may name policies that do not exist.
-              auto& what = std::get<model::acl_change>(made->command).what;
-              std::erase_if(std::get<model::acl_token_put>(what).policies,
-                            [&](auto& one) {
-                              return !newest->acl.policy_named(one.name);
-                            });
-              send_write(to, with, *std::move(made));
-            });
+  run_credential_check(
+      to, with, *check, [=, &with](const result<model::acl_identity>& who) {
+        if (!who)
+          return refuse(to, who.failure());
+        auto made = login_write(to, with, asked, *method, *who, pretty);
+        if (!made)
+          return refuse(to, made.failure());
+        send_write(to, with, *std::move(made));
+      });
 }
 
 void with_sources(const open_request& to, const serving_parts& with,
@@ -83,20 +106,23 @@ void with_sources(const open_request& to, const serving_parts& with,
       auto again = http::check_method(put->method);
       put->fault = again ? "" : again.failure().text;
     }
+  if (put && put->method.type == model::oidc_method_type)
+    put->method.state_key =
+        with.node_context->make_id() + with.node_context->make_id();
   auto check = put && put->fault.empty()
                    ? http::check_method(put->method)
                    : result<http::credential_check_ptr>(nullptr);
   if (!check || !*check)
     return act(std::move(asked));
   auto kept = std::make_shared<http::write_action>(std::move(asked));
-  take_step(to, with, *check, (*check)->begin(),
-            [=](const result<model::acl_identity>& found) {
-              auto& made = std::get<model::acl_change>(kept->command).what;
-              if (!found)
-                std::get<model::acl_auth_method_put>(made).fault =
-                    found.failure().text;
-              act(std::move(*kept));
-            });
+  run_credential_check(
+      to, with, *check, [=](const result<model::acl_identity>& found) {
+        auto& made = std::get<model::acl_change>(kept->command).what;
+        if (!found)
+          std::get<model::acl_auth_method_put>(made).fault =
+              found.failure().text;
+        act(std::move(*kept));
+      });
 }
 
 } // namespace praetor::actors

@@ -6,6 +6,7 @@
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
+#include "actors/serving/oidc_logins.hpp"
 #include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/mesh_writes.hpp"
 #include "actors/writes/submit.hpp"
@@ -95,6 +96,10 @@ struct acl_service {
   void operator()(const http::acl::login& x) const {
     if (!send_home(to, with, asked))
       log_in(to, with, x, asked.pretty);
+  }
+
+  void operator()(const http::acl::oidc_methods&) const {
+    list_oidc_methods(to, with, asked.pretty);
   }
 
   void operator()(const http::acl::own_rules& x) const {

@@ -31,6 +31,9 @@ struct api_call {
   std::string authority;
   cache_mode cache = cache_mode::bypass;
   client_id client{};
+  bool is_form = false; // the body is URL-encoded instead
+  std::string basic =
+      {}; // credentials for HTTP basic authentication, in base64
 };
 
 struct api_answer {
@@ -39,6 +42,8 @@ struct api_answer {
   /// Which request has no answer, and why; empty: there is one.
   std::string failure;
   bool is_cached = false;
+  /// Why a cached document is returned although the request was sent.
+  std::string refresh_failure = {};
 };
 
 } // namespace praetor::http

@@ -112,7 +112,7 @@ private:
       out_.claims = text_map(value);
     else if (is("ListClaimMappings"))
       out_.list_claims = text_map(value);
-    else
+    else if (!is_oidc_setting(name) || !is_zero_value(value))
       return std::nullopt;
     return "";
   }
@@ -372,6 +372,16 @@ result<model::acl_identity> identity_of(const jwt_settings& by,
 
 result<jwt_settings> read_jwt_settings(std::string_view config_json) {
   return config_reader().read(config_json);
+}
+
+bj::value unverified_claims(std::string_view token) {
+  auto parsed = parse_token(token);
+  return parsed ? std::move(parsed->claims) : bj::value();
+}
+
+result<model::acl_identity> map_claims(const jwt_settings& by,
+                                       const bj::value& claims) {
+  return identity_of(by, claims);
 }
 
 status check_jwt_form(std::string_view token) {

@@ -7,6 +7,8 @@
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 
+#include <boost/json/value.hpp>
+
 namespace praetor::http {
 
 /// Longer tokens are refused; those that clusters issue have some kilobytes.
@@ -37,6 +39,12 @@ struct jwt_settings {
 
 /// Reads a method's configuration. Settings that praetor lacks are errors, too.
 result<jwt_settings> read_jwt_settings(std::string_view config_json);
+
+/// The claims of a token, without verifying it; null if it is malformed.
+boost::json::value unverified_claims(std::string_view token);
+/// Applies the claim mappings to a JSON object.
+result<model::acl_identity> map_claims(const jwt_settings& by,
+                                       const boost::json::value& claims);
 
 /// Whether the text has the three parts of a token; no signature is checked.
 status check_jwt_form(std::string_view token);

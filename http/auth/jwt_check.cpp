@@ -31,19 +31,29 @@ error key_fault(std::string text) {
   return fail(errc::bad_input, std::move(text));
 }
 
+status check_key_response(const api_answer& response, const std::string& url) {
+  if (!response.failure.empty())
+    return key_fault(response.failure);
+  if (response.status != 200)
+    return key_fault(std::to_string(response.status) + " from " +
+                     model::quoted(url));
+  return {};
+}
+
+std::string discovery_url(std::string issuer) {
+  while (issuer.ends_with('/'))
+    issuer.pop_back();
+  return issuer + "/.well-known/openid-configuration";
+}
+
 /// Finds the keys at the settings' URL; a provider is asked for another one.
 class key_finder {
 public:
   key_finder(const jwt_settings& by, cache_mode cache) : by_(by) {
-    bool at_provider = by.source == key_source::provider;
-    auto base = by.url;
-    while (at_provider && base.ends_with('/'))
-      base.pop_back();
-    asked_.url =
-        at_provider ? base + "/.well-known/openid-configuration" : base;
-    asked_.authority = by.authority;
-    asked_.cache = cache;
-    asks_provider_ = at_provider;
+    asks_provider_ = by.source == key_source::provider;
+    asked_ = discovery_request(by, cache);
+    if (!asks_provider_)
+      asked_.url = by.url;
   }
 
   const api_call& asked() const { return asked_; }
@@ -56,36 +66,23 @@ public:
 
   /// The keys, or nothing: there is another request to send.
   result<std::optional<std::vector<named_key>>> take(const api_answer& got) {
-    if (!got.failure.empty())
-      return key_fault(prefix() + got.failure);
-    if (got.status != 200)
-      return key_fault(prefix() + std::to_string(got.status) + " from " +
-                       model::quoted(asked_.url));
-    if (!asks_provider_) {
-      auto keys = read_key_set(got.body);
-      if (!keys)
-        return key_fault(prefix() + keys.failure().text);
-      return std::optional(*std::move(keys));
+    if (asks_provider_) {
+      auto document = read_discovery(by_, got);
+      if (!document)
+        return document.failure();
+      asked_.url = text_of(*document, "jwks_uri");
+      asks_provider_ = false;
+      return std::optional<std::vector<named_key>>();
     }
-    auto about = parse_json(got.body);
-    if (!about || !about->is_object())
-      return key_fault("the OIDC discovery document is not a JSON object");
-    auto issuer = text_at(about->get_object(), "issuer");
-    if (issuer != by_.url)
-      return key_fault("oidc: issuer did not match the issuer returned by "
-                       "provider, expected " +
-                       model::quoted(by_.url) + " got " +
-                       model::quoted(issuer));
-    asked_.url = text_at(about->get_object(), "jwks_uri");
-    asks_provider_ = false;
-    return std::optional<std::vector<named_key>>();
+    auto ok = check_key_response(got, asked_.url);
+    auto keys = ok ? read_key_set(got.body) : ok.failure();
+    if (!keys)
+      return key_fault("fetching keys oidc: get keys failed: " +
+                       keys.failure().text);
+    return std::optional(*std::move(keys));
   }
 
 private:
-  std::string prefix() const {
-    return asks_provider_ ? "" : "fetching keys oidc: get keys failed: ";
-  }
-
   const jwt_settings& by_;
   api_call asked_;
   bool asks_provider_ = false;
@@ -175,6 +172,28 @@ result<std::vector<named_key>> read_key_set(std::string_view json) {
       if (auto pem = pem_of(*key); !pem.empty())
         out.push_back({text_at(*key, "kid"), std::move(pem)});
   return out;
+}
+
+api_call discovery_request(const jwt_settings& by, cache_mode cache) {
+  api_call call;
+  call.url = discovery_url(by.url);
+  call.authority = by.authority;
+  call.cache = cache;
+  return call;
+}
+
+result<bj::value> read_discovery(const jwt_settings& by,
+                                 const api_answer& response) {
+  if (auto ok = check_key_response(response, discovery_url(by.url)); !ok)
+    return ok.failure();
+  auto document = parse_json(response.body);
+  if (!document || !document->is_object())
+    return key_fault("the OIDC discovery document is not a JSON object");
+  if (auto issuer = text_of(*document, "issuer"); issuer != by.url)
+    return key_fault("oidc: issuer did not match the issuer returned by "
+                     "provider, expected " +
+                     model::quoted(by.url) + " got " + model::quoted(issuer));
+  return document;
 }
 
 credential_check_ptr make_jwt_check(jwt_settings by, std::string token,

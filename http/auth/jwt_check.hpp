@@ -17,6 +17,11 @@ struct named_key {
 /// are left out.
 result<std::vector<named_key>> read_key_set(std::string_view json);
 
+api_call discovery_request(const jwt_settings& by, cache_mode cache);
+/// Returns the discovery document, if it is that of the configured issuer.
+result<boost::json::value> read_discovery(const jwt_settings& by,
+                                          const api_answer& response);
+
 credential_check_ptr make_jwt_check(jwt_settings by, std::string token,
                                     wall_ns now);
 

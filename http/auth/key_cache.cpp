@@ -55,7 +55,13 @@ api_answer key_cache::on_response(const api_call& call, api_answer response,
     if (!cached)
       return response;
     cached->refetched = now; // the attempt may have lasted until its timeout
-    return cached_response(cached->body);
+    auto stale = cached_response(cached->body);
+    stale.refresh_failure = !response.failure.empty()
+                                ? response.failure
+                                : "invalid response with status " +
+                                      std::to_string(response.status) +
+                                      " from " + call.url;
+    return stale;
   }
   auto& stored = documents_[{call.url, call.authority}];
   stored.body = response.body;

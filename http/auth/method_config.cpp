@@ -1,6 +1,7 @@
 #include "http/auth/method_config.hpp"
 
 #include "http/json/read.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <set>
 
@@ -46,6 +47,21 @@ std::optional<std::string> scalar_text(const boost::json::value& from) {
   if (from.is_number())
     return std::to_string(whole_number(from));
   return std::nullopt;
+}
+
+bool is_oidc_setting(std::string_view name) {
+  for (const char* known :
+       {"OIDCClientID", "OIDCClientSecret", "OIDCClientAssertion",
+        "OIDCClientUsePKCE", "OIDCScopes", "OIDCACRValues",
+        "AllowedRedirectURIs", "VerboseOIDCLogging"})
+    if (equals_ignoring_case(name, known))
+      return true;
+  return false;
+}
+
+bool is_zero_value(const boost::json::value& value) {
+  return value.is_null() || value == "" || value == false || value == 0 ||
+         (value.is_array() && value.get_array().empty());
 }
 
 } // namespace praetor::http

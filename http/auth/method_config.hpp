@@ -22,4 +22,11 @@ status read_method_config(std::string_view json, const setting_taker& take);
 /// A text, a number or a truth value as text.
 std::optional<std::string> scalar_text(const boost::json::value& from);
 
+/// Whether only the type "oidc" has this setting.
+bool is_oidc_setting(std::string_view name);
+
+/// Consul's Go client sends the settings of both "jwt" and "oidc" for either
+/// type, with zero values for those that are not set.
+bool is_zero_value(const boost::json::value& value);
+
 } // namespace praetor::http

@@ -156,6 +156,19 @@ std::string hide_passwords(std::string_view text) {
   return shown.finish();
 }
 
+/// The query with which an OIDC provider redirects to the web UI.
+std::string hide_oidc_codes(std::string_view text) {
+  constexpr std::string_view start = "/oidc/callback?";
+  rewriter shown(text);
+  for (auto at = text.find(start); at != text.npos; at = text.find(start, at)) {
+    auto from = at + start.size();
+    at = find_mark(text, " \"\n", from);
+    if (text.substr(from, at - from).find("code=") != text.npos)
+      shown.replace(from, at, hidden);
+  }
+  return shown.finish();
+}
+
 std::string hide_private_keys(std::string_view text) {
   constexpr std::string_view begin = "PRIVATE KEY-----";
   constexpr std::string_view last = "-----END";
@@ -199,7 +212,8 @@ std::string printable(std::string_view text) {
 }
 
 std::string without_secrets(std::string_view text) {
-  return hide_private_keys(hide_passwords(hide_paths(hide_values(text))));
+  return hide_private_keys(
+      hide_passwords(hide_paths(hide_values(hide_oidc_codes(text)))));
 }
 
 } // namespace praetor
