@@ -334,7 +334,8 @@ const command command_table[] = {
      connection::servers, lock},
     {"login", "Log in with an auth method", "[options]",
      "Exchanges a bearer token for an ACL token through an auth method and "
-     "writes the ACL token to a file.",
+     "writes the ACL token to a file. With -type=oidc, you sign in with a "
+     "browser instead.",
      connection::spaces, login},
     {"logout", "Revoke a login token", "[options]",
      "Deletes the ACL token that authenticates this request. The token must "

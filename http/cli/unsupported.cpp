@@ -25,7 +25,6 @@ constexpr unsupported_usage unsupported_usages[] = {
      "command for past writes"},
     {"license", "", enterprise_reason},
     {"login", "aws-*", "the aws-iam auth method is not implemented"},
-    {"login", "oidc-callback-listen-addr", enterprise_reason},
     {"namespace", "", enterprise_reason},
     {"operator area", "", enterprise_reason},
     {"operator utilization", "", enterprise_reason},

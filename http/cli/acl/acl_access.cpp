@@ -1,6 +1,7 @@
 // login, logout, acl set-agent-token and acl translate-rules.
 
 #include "http/cli/acl/acl.hpp"
+#include "http/cli/acl/oidc_login.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
@@ -41,7 +42,8 @@ status replace_token(const std::string& file, const std::string& token) {
 
 struct credential {
   std::string method;
-  std::string type; // only one kind of login exists
+  std::string type;
+  std::string callback_address;
   std::string token_file;
   std::string sink_file;
   std::map<std::string, std::string> meta;
@@ -49,10 +51,13 @@ struct credential {
   void declare(flag_set& to) {
     to.text("method", method,
             "Name of the auth method to log in with. Required.");
-    to.text("type", type, "Type of the auth method.");
+    to.text("type", type, "Type of the auth method. Required for oidc.");
+    to.text("oidc-callback-listen-addr", callback_address,
+            "Address to which the browser returns after an OIDC login. "
+            "Defaults to localhost:8550.");
     to.text("bearer-token-file", token_file,
             "File that contains the bearer token to present to the auth "
-            "method. Required.");
+            "method. Required unless -type is oidc.");
     to.text("token-sink-file", sink_file,
             "File to write the secret ID of the new ACL token to. Required.");
     to.pairs("meta", meta, "Metadata to set on the token.");
@@ -60,10 +65,10 @@ struct credential {
 
   /// The first flag that is missing.
   const char* missing() const {
-    return method.empty()       ? "method"
-           : sink_file.empty()  ? "token-sink-file"
-           : token_file.empty() ? "bearer-token-file"
-                                : nullptr;
+    return method.empty()                         ? "method"
+           : sink_file.empty()                    ? "token-sink-file"
+           : token_file.empty() && type != "oidc" ? "bearer-token-file"
+                                                  : nullptr;
   }
 };
 
@@ -94,12 +99,20 @@ int login(call& c) {
     return c.refuse("Should have no non-flag arguments.");
   if (const char* missing = own.missing())
     return c.refuse(std::string("Missing required '-") + missing + "' flag");
-  auto text = client::read_text(own.token_file);
-  if (!text)
-    return c.refuse(text.failure().text);
-  std::string bearer(trimmed(*text));
-  if (bearer.empty())
-    return c.refuse("No bearer token found in " + own.token_file);
+  bool is_oidc = own.type == "oidc";
+  if (is_oidc && !own.token_file.empty())
+    return c.refuse("Cannot use '-bearer-token-file' with '-type=oidc'");
+  if (!is_oidc && !own.callback_address.empty())
+    return c.refuse("'-oidc-callback-listen-addr' requires '-type=oidc'");
+  json::object body{{"AuthMethod", own.method}};
+  if (!is_oidc) {
+    auto text = client::read_text(own.token_file);
+    if (!text)
+      return c.refuse(text.failure().text);
+    if (trimmed(*text).empty())
+      return c.refuse("No bearer token found in " + own.token_file);
+    body["BearerToken"] = trimmed(*text);
+  }
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
@@ -107,12 +120,13 @@ int login(call& c) {
   auto how = api->how();
   how.token.clear();
   client::client nobody(how);
-  json::object body{{"AuthMethod", own.method}, {"BearerToken", bearer}};
   if (!own.meta.empty())
     body["Meta"] = json::value_from(own.meta);
   auto ask = nobody.write("POST", "/v1/acl/login");
   ask.body = compact(body) + "\n";
-  auto token = fetch(nobody, ask);
+  auto token = is_oidc
+                   ? log_in_with_browser(c, nobody, body, own.callback_address)
+                   : fetch(nobody, ask);
   if (!token)
     return c.refuse("Error logging in", token);
   if (auto ok = replace_token(own.sink_file, text_of(*token, "SecretID")); !ok)

@@ -164,6 +164,7 @@ int acl_token_read(call& c) {
     return 1;
   auto request = api->write("GET", token_path(*whole));
   request.add_if(is_expanded, "expanded", "true");
+  request.add_if(!is_expanded, "user");
   auto token = fetch(*api, request);
   if (!token)
     return c.refuse("Error reading token " + health::quote(*whole), token);

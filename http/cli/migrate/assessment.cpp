@@ -232,10 +232,11 @@ private:
       model::acl_auth_method method{.name = text_of(entry, "Name"),
                                     .type = text_of(entry, "Type")};
       auto subject = "auth method " + method.name;
-      if (method.type != "jwt" && method.type != "kubernetes") {
+      if (method.type != "jwt" && method.type != "kubernetes" &&
+          method.type != model::oidc_method_type) {
         add(blocker, subject,
             "The type " + method.type +
-                " is not supported. Use jwt or kubernetes.");
+                " is not supported. Use jwt, kubernetes or oidc.");
         continue;
       }
       auto details = read("/v1/acl/auth-method/" + escape_path(method.name));
