@@ -134,11 +134,11 @@ function with_query(path, query) {
 }
 
 // Returns { body, index }. With `raw` the body is bytes, not parsed JSON. `as` is
-// a token other than the user's.
+// a token other than the user's, or '' for none.
 async function request(path, { query, method = 'GET', body, signal, raw, as }) {
   // Shows an agent behind a proxy that the request is not another site's.
   const headers = { 'X-Requested-With': 'praetor' };
-  if (as || token.get()) headers['X-Consul-Token'] = as || token.get();
+  if (as ?? token.get()) headers['X-Consul-Token'] = as ?? token.get();
   const answer = await fetch(path_prefix + with_query(path, query),
     { method, body, headers, signal, cache: 'no-store', redirect: 'error' });
   const index = Number(answer.headers.get('X-Consul-Index')) || 0;

@@ -15,6 +15,9 @@ import { folder } from './folder.js';
 import { history_view } from './history.js';
 import { key } from './key.js';
 import { is_folder } from './kv.js';
+import {
+  begin_sign_in, complete_sign_in, is_callback, read_methods, sign_on, sign_out, signed_in_user,
+} from './login.js';
 import { lookup } from './lookup.js';
 import { mesh } from './mesh.js';
 import { moved, section_of } from './moved.js';
@@ -97,7 +100,7 @@ function show({ scroll = 0, focus = true } = {}) {
     of, name, query, section: at, live: 'loading', data: undefined, error: null,
     scroll, stop: new AbortController(), redraw, go, say, ask_user,
     follow: (...read) => follow_in(view, ...read),
-    log_in: () => ask_user(token_dialog),
+    log_in: () => open_token_dialog(),
     set_query: (key, text) => set_query(view, key, text),
   };
   view.signal = view.stop.signal;
@@ -217,7 +220,7 @@ function header(view) {
       } }, elsewhere.map(name => h('option', { key: name, value: name }, name)))),
     button('Compact', () => { density.set(!density.is_compact); redraw(); },
       { 'aria-pressed': String(density.is_compact), class: 'density' }),
-    button(token.get() ? 'Token set' : 'Token', () => ask_user(token_dialog)),
+    button(token_label(), () => open_token_dialog(), { class: 'account' }),
     button('?', () => ask_user(help_dialog),
       { 'aria-label': 'Keyboard shortcuts', class: 'help' }));
 }
@@ -279,14 +282,40 @@ function use_token(secret, is_remembered) {
 
 const on_token_change = () => has_work() ? open_again(frame.view) : start_again();
 
+function token_label() {
+  if (token.get()) return signed_in_user()?.name?.split(' (')[0] || 'Token set';
+  return sign_on.methods.length ? 'Sign in' : 'Token';
+}
+
+function open_token_dialog(problem = '') {
+  sign_on.problem = problem;
+  ask_user(token_dialog);
+  read_methods().then(redraw);
+}
+
+function log_out() {
+  const user = signed_in_user();
+  use_token('');
+  if (user) sign_out(user).then(say);
+}
+
+const sign_in_button = ({ Name, DisplayName }) => button(`Sign in with ${DisplayName || Name}`,
+  () => begin_sign_in(Name, place.datacenter || null,
+    document.querySelector('dialog [name=remember]').checked).then(redraw),
+  { key: Name, class: 'main' });
+
 const token_dialog = () => dialog('Token', close_dialog,
+  h('div', { class: 'sign-on' },
+    sign_on.problem && notice('bad', 'Failed to sign in', sign_on.problem),
+    signed_in_user()?.name && h('p', null, `Signed in as ${signed_in_user().name}`),
+    sign_on.methods.length > 0 && row(sign_on.methods.map(sign_in_button))),
   form(({ elements }) => use_token(elements.token.value.trim(), elements.remember.checked),
     field('Secret ID', { name: 'token', type: 'password', initial: token.get() }),
     h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'remember',
       ref: box => { box.checked = !token.is_for_tab(); } }),
     'Stay logged in: store the token in this browser, for all tabs, until I log out'),
     submit_row('Use token', close_dialog,
-      token.get() && button('Log out', () => use_token(''), { class: 'danger' }))));
+      token.get() && button('Log out', log_out, { class: 'danger' }))));
 
 const shortcuts_off = () => localStorage.getItem('shortcuts') === 'off';
 
@@ -368,6 +397,7 @@ async function learn_place() {
   // The agent's own comes first.
   place.own = place.agent?.Config.Datacenter || frame.datacenters[0] || '';
   learnt();
+  if (!token.get()) read_methods().then(redraw);
   if (!place.datacenter && place.own) {
     place.datacenter = place.own;
     history.replaceState(history.state, '', url(frame.view.section, frame.view.name,
@@ -398,4 +428,9 @@ for (const what of ['scroll', 'resize'])
     frames = true;
     requestAnimationFrame(() => { frames = false; draw_all(); });
   }, { passive: true });
-start_again();
+if (is_callback())
+  complete_sign_in().then(() => {
+    start_again();
+    if (sign_on.problem) open_token_dialog(sign_on.problem);
+  });
+else start_again();

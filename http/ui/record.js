@@ -41,7 +41,7 @@ const masked_record = record => record && parse_json(masked(write_json(record)))
 export function open_record(view, kind, id) {
   if (kind.links) read_choices(view, kind);
   if (id) {
-    view.follow(path_to(kind, id), {}, one => {
+    view.follow(path_to(kind, id), kind.at === 'tokens' ? { user: '' } : {}, one => {
       view.data = masked_record(one);
       view.base ??= view.data;
     });
@@ -173,6 +173,7 @@ const token_facts = (view, token) => facts(
     : view.shows_secret ? copyable(token.SecretID, 'the secret ID')
       : [button('Show', () => { view.shows_secret = true; view.redraw(); }), ' ',
         copy_button(token.SecretID, 'the secret ID', 'Copy')]],
+  ...token.User ? [['User', shown(token.User)]] : [],
   ['Expires', token.ExpirationTime ? moment(token.ExpirationTime) : 'never'],
   ['Local to this datacenter', token.Local ? 'yes' : 'no'],
   ['Policies and identities', grants_of(token).length ? chips(grants_of(token)) : 'none']);

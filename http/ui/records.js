@@ -28,7 +28,7 @@ export const kinds = {
     title: 'Tokens', one: 'token', list: '/v1/acl/tokens', path: '/v1/acl/token',
     id: one => one.AccessorID, is_acl: true,
     fields: [description], links: ['Policies', 'Roles'],
-    columns: kind => [named(kind, one => one.Description || one.AccessorID),
+    columns: kind => [named(kind, one => one.User || one.Description || one.AccessorID),
       { title: 'Accessor ID', class: 'second uuid', cell: one => h('code', null, one.AccessorID) },
       grants, { title: 'Expires', class: 'second when', sort: one => one.ExpirationTime || 'never',
                 cell: one => one.ExpirationTime ? moment(one.ExpirationTime) : 'never' }],
