@@ -5,6 +5,7 @@
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/consul/template_export.hpp"
+#include "storage/state/acl/sign_on_export.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -207,8 +208,10 @@ private:
   void add_acl() {
     if (auto lost = custom_template_losses(from_.acl); !lost.empty())
       out_.left_out["policy templates and their binding rules"] = lost.size();
-    auto acl = without_custom_templates(from_.acl);
-    auto all = [&](model::acl_kind kind) { return acl.all(kind); };
+    if (auto count = sign_on_methods(from_.acl).size(); count > 0)
+      out_.left_out["oidc auth methods with their rules and tokens"] = count;
+    auto table = without_custom_templates(without_sign_on(from_.acl));
+    auto all = [&](model::acl_kind kind) { return table.all(kind); };
     using model::acl_kind;
     add_all(consul_kind::acl_token, all(acl_kind::token).tokens);
     add_all(consul_kind::acl_policy, all(acl_kind::policy).policies);

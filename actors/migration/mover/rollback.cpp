@@ -8,6 +8,7 @@
 #include "http/records/mesh/encode_mesh.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "storage/consul/template_export.hpp"
+#include "storage/state/acl/sign_on_export.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/difference.hpp"
 
@@ -221,6 +222,9 @@ status prepare_rollback(mover_round& round, const consul_replica& replica,
     return losses.failure();
   std::ranges::move(custom_template_losses(round.local().acl),
                     std::back_inserter(*losses));
+  for (const auto& name : sign_on_methods(round.local().acl))
+    losses->push_back("oidc auth method " + name +
+                      " with its binding rules and tokens");
   if (!losses->empty() && !round.record().force)
     return fail(errc::unsupported,
                 "Consul cannot store " + abridged_names(*losses) +
