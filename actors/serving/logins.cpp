@@ -5,6 +5,7 @@
 
 #include "actors/serving/api_caller.hpp"
 #include "actors/serving/oidc_logins.hpp"
+#include "http/auth/method_config.hpp"
 #include "http/records/acl/render_acl.hpp"
 
 namespace praetor::actors {
@@ -109,6 +110,9 @@ void with_sources(const open_request& to, const serving_parts& with,
   if (put && put->method.type == model::oidc_method_type)
     put->method.state_key =
         with.node_context->make_id() + with.node_context->make_id();
+  if (put && put->method.type == "jwt")
+    put->method.config_json =
+        http::without_oidc_settings(put->method.config_json);
   auto check = put && put->fault.empty()
                    ? http::check_method(put->method)
                    : result<http::credential_check_ptr>(nullptr);

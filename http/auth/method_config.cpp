@@ -64,4 +64,18 @@ bool is_zero_value(const boost::json::value& value) {
          (value.is_array() && value.get_array().empty());
 }
 
+std::string without_oidc_settings(const std::string& config_json) {
+  auto config = parse_json(config_json);
+  if (!config || !config->is_object())
+    return config_json;
+  boost::json::object used;
+  bool has_oidc_settings = false;
+  for (const auto& setting : config->get_object()) {
+    has_oidc_settings = has_oidc_settings || is_oidc_setting(setting.key());
+    if (!is_zero_value(setting.value()))
+      used[setting.key()] = setting.value();
+  }
+  return has_oidc_settings ? canonical_json(used) : config_json;
+}
+
 } // namespace praetor::http

@@ -6,6 +6,8 @@
 #include "http/routes/acl.hpp"
 #include "http/routes/acl_row.hpp"
 
+#include <boost/json/value_from.hpp>
+
 namespace praetor::http::routes {
 namespace {
 
@@ -37,8 +39,7 @@ action acl_oidc_auth_url(const call& c) {
   if (method.empty() || step.redirect_uri.empty())
     return bad_request("AuthMethod and RedirectURI are required");
   if (meta && !meta->empty())
-    step.meta_json =
-        canonical_json(boost::json::object(meta->begin(), meta->end()));
+    step.meta_json = canonical_json(boost::json::value_from(*meta));
   if (step.meta_json.size() > oidc_meta_bytes_max)
     return refuse(413, "Meta has " + std::to_string(step.meta_json.size()) +
                            " bytes; the limit for an OIDC login is " +

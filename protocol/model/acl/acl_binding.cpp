@@ -5,6 +5,7 @@
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/filter/filter_fields.hpp"
 #include "protocol/model/filter/filter_grammar.hpp"
+#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/interpolation.hpp"
 #include "protocol/model/query.hpp"
@@ -184,6 +185,16 @@ acl_identity blank_identity(const acl_auth_method& method) {
   if (method.type == "kubernetes") {
     out.values = {{"name", ""}, {"namespace", ""}, {"uid", ""}};
     out.is_service_account = true;
+    return out;
+  }
+  // The HCL parser rejects null, but existing logs depend on its result.
+  if (method.type == oidc_method_type) {
+    for (const auto& [setting, mappings] : json_members(method.config_json))
+      for (const auto& [claim, name] : json_members(mappings))
+        if (equal_folded(setting, "ClaimMappings"))
+          out.values[json_scalar(name)];
+        else if (equal_folded(setting, "ListClaimMappings"))
+          out.lists[json_scalar(name)];
     return out;
   }
   auto config = parse_hcl(method.config_json);
