@@ -115,7 +115,7 @@ def several_tags(binary):
                  {"ID": role, "Name": "db", "Tags": [role, "v1.2"]})
     tab = see(node, "dc1/lookup?ask=primary.v1.2.db.service.consul",
               "set dns_config.multiple_tags")
-    node.define("dns.json", {
+    node.define("dns", {
         "dns_config": {"multiple_tags": True, "weighted_order": True}})
     node.cli("reload").ok()
     see(node, "dc1/lookup?ask=v1.2.primary.db.service.consul",
