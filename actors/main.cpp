@@ -387,7 +387,8 @@ int main(int argc, char** argv) {
   std::vector<std::string> args(argv + 1, argv + argc);
   auto self = praetor::http::cli::product_called(
       argv[0], {.version = praetor::actors::product_version,
-                .consul_version = praetor::api_version});
+                .consul_version = praetor::api_version,
+                .commit = praetor::actors::product_commit});
   const praetor::http::cli::streams console{std::cin, std::cout, std::cerr};
   if (auto code = praetor::http::cli::complete(args, console, self))
     return *code;

@@ -40,7 +40,13 @@ endforeach
 catching_lib = static_library('praetor_catching', units_of['catching'],
   cpp_args: actors_args, override_options: hot_options,
   dependencies: actors_uses)
-actors_libs = libs['actors'] + catching_lib
+# A library of its own, so that a new commit recompiles nothing else.
+version_source = custom_target('version', output: 'version.cpp',
+  command: [find_program('../scripts/version.py'), '@OUTPUT@'],
+  build_always_stale: true)
+version_lib = static_library('praetor_version', version_source,
+  include_directories: root_include, override_options: hot_options)
+actors_libs = libs['actors'] + [catching_lib, version_lib]
 # Units begin with the prelude by themselves; tests get it here.
 actors_dep = declare_dependency(link_with: actors_libs,
   compile_args: ['-include', 'actors/runtime/caf/caf_prelude.hpp'],

@@ -5,6 +5,8 @@
 namespace praetor::actors {
 
 /// The version of praetor, as `praetor version` prints it.
-inline constexpr const char* product_version = "0.1.0";
+extern const char* const product_version;
+/// The abbreviated commit, or "unknown". scripts/version.py defines both.
+extern const char* const product_commit;
 
 } // namespace praetor::actors

@@ -24,10 +24,11 @@ struct streams {
 struct product {
   std::string name = "Praetor";    // in banners
   std::string command = "praetor"; // in usage lines
-  std::string version;             // "0.1.0"
+  std::string version;             // "1.2.3"
   /// The release of Consul whose interfaces it speaks, "1.8.7"; empty when the
   /// program presents itself as Consul.
   std::string consul_version;
+  std::string commit; // likewise empty under the name of Consul
 };
 
 /// How the program presents itself when it is called by `path` (argv[0]). By

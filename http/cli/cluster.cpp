@@ -179,13 +179,17 @@ int version(call& c) {
     // Provisioning scripts match this whole line to find the version.
     if (!c.self.consul_version.empty())
       c.say("Consul v" + c.self.consul_version);
-    return c.say("Protocol 2 spoken by default, understands 2 to 3 (agent "
-                 "will automatically use protocol >2 when speaking to "
-                 "compatible agents)\n");
+    c.say("Protocol 2 spoken by default, understands 2 to 3 (agent "
+          "will automatically use protocol >2 when speaking to "
+          "compatible agents)");
+    // Last, because scripts find the other lines by their position.
+    if (!c.self.commit.empty())
+      c.say("Revision " + c.self.commit);
+    return c.say("");
   }
   auto [number, prerelease] = split_version(c.self.version);
   json::value about{{"Version", number},
-                    {"Revision", ""},
+                    {"Revision", c.self.commit},
                     {"Prerelease", prerelease},
                     {"RPC", {{"Default", 2}, {"Min", 2}, {"Max", 3}}}};
   return c.say(indented(about, "   "));
