@@ -2,7 +2,7 @@
 
 #include "actors/config/files.hpp"
 #include "actors/config/flags.hpp"
-#include "http/cli/systemd.hpp"
+#include "actors/move/units.hpp"
 #include "http/file.hpp"
 #include "http/json/format.hpp"
 #include "protocol/health/wording.hpp"
@@ -14,7 +14,6 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <grp.h>
-#include <pwd.h>
 #include <sstream>
 #include <sys/file.h>
 #include <sys/prctl.h>
@@ -30,27 +29,28 @@ error unit_system_error(const std::string& action) {
               "failed to " + action + ": " + health::system_error_text(errno));
 }
 
-status check_unit_is_loaded() {
-  auto state = http::cli::unit_property(agent_unit_name, "LoadState");
-  if (state && *state == "masked")
+result<host_move::unit_properties> show_loaded_unit() {
+  auto unit = host_move::show_unit(agent_unit_name);
+  auto state = unit ? (*unit)["LoadState"] : "not-found";
+  if (state == "masked")
     return fail(errc::conflict,
                 "praetor.service is masked; run: systemctl unmask praetor");
-  if (!state || *state == "not-found")
+  if (state == "not-found")
     return fail(errc::not_found,
                 "this host has no systemd unit praetor.service; install the "
                 "package, or add -foreground and -data-dir=DIRECTORY");
   if (::geteuid() != 0)
     return fail(errc::denied, "only root can configure praetor.service; use "
                               "sudo, or add -foreground");
-  return {};
+  return unit;
 }
 
 int work_as_unit_user(const agent_unit& unit,
                       const std::function<int()>& work) {
   // Certificate files may belong to a supplementary group.
-  const auto* account = ::getpwuid(unit.user);
-  if (account == nullptr || ::initgroups(account->pw_name, unit.group) != 0 ||
-      ::setgid(unit.group) != 0 || ::setuid(unit.user) != 0) {
+  const auto& [user, group, groups] = unit.account;
+  if (::setgroups(groups.size(), groups.data()) != 0 || ::setgid(group) != 0 ||
+      ::setuid(user) != 0) {
     std::perror("Failed to switch to the user of praetor.service");
     return 1;
   }
@@ -98,24 +98,17 @@ result<agent_unit> parse_unit_command(const std::string& exec_start) {
 }
 
 result<agent_unit> open_agent_unit() {
-  if (auto ok = check_unit_is_loaded(); !ok)
-    return ok.failure();
-  auto command = http::cli::unit_property(agent_unit_name, "ExecStart");
-  auto user = http::cli::unit_property(agent_unit_name, "User");
-  auto group_name = http::cli::unit_property(agent_unit_name, "Group");
-  for (const auto* property : {&command, &user, &group_name})
-    if (!*property)
-      return property->failure();
-  auto unit = parse_unit_command(*command);
+  auto properties = show_loaded_unit();
+  if (!properties)
+    return properties.failure();
+  auto unit = parse_unit_command((*properties)["ExecStart"]);
   if (!unit)
     return unit;
-  const auto* account = ::getpwnam(user->empty() ? "root" : user->c_str());
-  if (account == nullptr)
+  auto account = host_move::resolve_unit_account(*properties);
+  if (!account)
     return fail(errc::not_found,
-                "the user " + *user + " does not exist; run: systemd-sysusers");
-  const auto* group = ::getgrnam(group_name->c_str());
-  unit->user = account->pw_uid;
-  unit->group = group != nullptr ? group->gr_gid : account->pw_gid;
+                account.failure().text + "; run: systemd-sysusers");
+  unit->account = *std::move(account);
   const int lock = ::open(unit->config_dir.c_str(), O_RDONLY | O_CLOEXEC);
   if (lock < 0)
     return unit_system_error("open " + unit->config_dir);
@@ -154,7 +147,7 @@ status write_unit_settings(const agent_unit& unit,
     return unit_system_error("create " + draft);
   errno = ENOSPC; // the cause of a short write
   const bool is_written =
-      ::fchown(file, 0, unit.group) == 0 && ::fchmod(file, mode) == 0 &&
+      ::fchown(file, 0, unit.account.group) == 0 && ::fchmod(file, mode) == 0 &&
       ::write(file, text.data(), text.size()) == std::ssize(text) &&
       ::fsync(file) == 0;
   auto ok = is_written ? disk.rename(draft, path)

@@ -2,13 +2,13 @@
 
 // The installed systemd unit of the agent, and the file that configures it.
 
+#include "actors/move/unit_account.hpp"
 #include "protocol/base/result.hpp"
 
 #include <boost/json/object.hpp>
 
 #include <functional>
 #include <string>
-#include <sys/types.h>
 #include <vector>
 
 namespace praetor::actors {
@@ -18,8 +18,7 @@ inline constexpr const char* agent_unit_name = "praetor.service";
 struct agent_unit {
   std::vector<std::string> flags; // of `praetor agent`
   std::string config_dir;
-  uid_t user = 0;
-  gid_t group = 0;
+  host_move::unit_account account;
 
   /// Sorts after other files, so that it overrides the package's defaults
   /// without modifying a file that the package upgrades.

@@ -82,7 +82,7 @@ status plan_new_host(const http::cli::host_setup& setup, bool has_bind_flag,
     plan.settings.erase("snapshot");
   else if (plan.config.backups.path.empty() &&
            ::stat(packaged_backup_dir, &backups) == 0 &&
-           backups.st_uid == plan.unit.user)
+           backups.st_uid == plan.unit.account.user)
     plan.settings["snapshot"].emplace_object()["path"] = packaged_backup_dir;
   return {};
 }
@@ -140,7 +140,7 @@ result<int> enroll_unit(const http::cli::host_setup& setup,
                                     "name and the addresses there");
   const auto* directory = config.data_dir.c_str();
   if (::mkdir(directory, S_IRWXU) == 0 &&
-      ::lchown(directory, plan.unit.user, plan.unit.group) != 0)
+      ::lchown(directory, plan.unit.account.user, plan.unit.account.group) != 0)
     return fail(errc::io, "failed to set the owner of " + config.data_dir +
                               ": " + health::system_error_text(errno));
   return run_as_unit_user(plan.unit, [&] {

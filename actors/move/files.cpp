@@ -3,16 +3,15 @@
 #include "actors/acl/tokens_file.hpp"
 #include "actors/config/runnable.hpp"
 #include "actors/gossip/keyring_file.hpp"
+#include "actors/move/unit_account.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "http/json/base64.hpp"
-#include "protocol/base/strings.hpp"
 #include "storage/disk/posix_disk.hpp"
 
 #include <algorithm>
 #include <fcntl.h>
 #include <filesystem>
 #include <grp.h>
-#include <pwd.h>
 #include <sstream>
 #include <unistd.h>
 
@@ -36,35 +35,13 @@ extended_check_names(const std::vector<model::service_definition>& services,
   return names;
 }
 
-bool is_numeric_id(const std::string& name) {
-  return name.find_first_not_of("0123456789") == std::string::npos;
-}
-
 status assume_unit_user(const unit_properties& unit) {
-  auto name = unit["User"]; // empty: root
-  const auto* user = is_numeric_id(name)
-                         ? ::getpwuid(std::strtol(name.c_str(), nullptr, 10))
-                         : ::getpwnam(name.c_str());
-  if (user == nullptr)
-    return bad_input("the user " + name + " does not exist");
-  auto uid = user->pw_uid;
-  auto group_id = [fallback = user->pw_gid](const std::string& text) -> gid_t {
-    if (!text.empty() && is_numeric_id(text))
-      return std::strtol(text.c_str(), nullptr, 10);
-    const auto* entry = ::getgrnam(text.c_str());
-    return entry == nullptr ? fallback : entry->gr_gid;
-  };
-  auto gid = group_id(unit["Group"]);
-  int count = NGROUPS_MAX;
-  std::vector<gid_t> groups(count);
-  ::getgrouplist(user->pw_name, gid, groups.data(), &count);
-  groups.resize(count);
-  for (const auto& further : split_on(unit["SupplementaryGroups"], ' '))
-    if (!further.empty())
-      groups.push_back(group_id(further));
-  if (::setgroups(groups.size(), groups.data()) != 0 || ::setegid(gid) != 0 ||
-      ::seteuid(uid) != 0)
-    return fail(errc::denied, "failed to act as the user " + name);
+  auto account = resolve_unit_account(unit);
+  if (!account)
+    return account.failure();
+  if (::setgroups(account->groups.size(), account->groups.data()) != 0 ||
+      ::setegid(account->group) != 0 || ::seteuid(account->user) != 0)
+    return fail(errc::denied, "failed to act as the user " + unit["User"]);
   return {};
 }
 

@@ -32,13 +32,6 @@ status run_systemctl(std::vector<std::string> arguments) {
   return output ? status() : output.failure();
 }
 
-result<unit_properties> show_unit(const std::string& unit) {
-  auto output = http::cli::systemctl({"show", unit});
-  if (!output)
-    return output.failure();
-  return unit_properties(*output);
-}
-
 status write_unit_file(const std::string& directory, const std::string& name,
                        const std::string& text) {
   storage::posix_disk disk;
@@ -75,6 +68,13 @@ result<move_record> load_move_record() {
 }
 
 } // namespace
+
+result<unit_properties> show_unit(const std::string& unit) {
+  auto output = http::cli::systemctl({"show", unit});
+  if (!output)
+    return output.failure();
+  return unit_properties(*output);
+}
 
 result<host_units> host_units::read(const std::string& consul_unit) {
   auto record = load_move_record();

@@ -19,6 +19,9 @@ struct move_record {
   model::host_health health; // before the pending move
 };
 
+/// An unknown unit has the "LoadState" "not-found".
+result<unit_properties> show_unit(const std::string& unit);
+
 class host_units {
 public:
   /// An empty `consul_unit` selects that of the record.

@@ -68,9 +68,4 @@ result<std::string> systemctl(std::vector<std::string> arguments) {
                             (ran->errors.empty() ? ran->failure : ran->errors));
 }
 
-result<std::string> unit_property(const std::string& unit,
-                                  const std::string& name) {
-  return systemctl({"show", "--property=" + name, "--value", unit});
-}
-
 } // namespace praetor::http::cli

@@ -24,9 +24,4 @@ result<program_result> run_program(const std::vector<std::string>& words,
 /// Returns the output. An exit code other than 0 is an error.
 result<std::string> systemctl(std::vector<std::string> arguments);
 
-/// A property such as "ActiveState". An unknown unit has the "LoadState"
-/// "not-found".
-result<std::string> unit_property(const std::string& unit,
-                                  const std::string& name);
-
 } // namespace praetor::http::cli

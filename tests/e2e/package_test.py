@@ -177,11 +177,18 @@ def secure_cluster(binary):
         machine.run("systemd-run -u peer praetor cluster init -foreground "
                     "-node=peer -bind=127.0.0.2 -client=127.0.0.2 "
                     "-data-dir=/root/peer").ok()
+        machine.run("cd /etc/systemd/system && mkdir praetor.service.d && "
+                    "groupadd -g 4242 agents && usermod -aG praetor praetor && "
+                    "printf '[Service]\\nUser=%s\\nGroup=4242\\n' "
+                    "$(id -u praetor) >praetor.service.d/numbers.conf && "
+                    "systemctl daemon-reload").ok()
         for role in ("client", "server"):
             machine.run("systemctl stop praetor && rm -r /var/lib/praetor/* "
                         "/etc/praetor.d/zz-cluster.json && "
                         "systemctl start praetor").ok()
             join_under_systemd(machine, role)
+        equal(machine.run("stat -c %g /etc/praetor.d/zz-cluster.json").out,
+              "4242\n", "the group of the settings")
         machine.run("apt install ./build/newer.deb").ok()
         until("a write after an upgrade", lambda: machine.run(
             "praetor kv put color green").code == 0)
