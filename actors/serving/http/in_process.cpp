@@ -9,8 +9,8 @@ namespace {
 
 class in_process_stream final : public io::byte_stream {
 public:
-  explicit in_process_stream(caf::response_promise caller)
-      : caller_(std::move(caller)) {}
+  in_process_stream(caf::response_promise caller, std::string address)
+      : caller_(std::move(caller)), address_(std::move(address)) {}
 
   void respond(remote_reply reply) {
     if (auto caller = std::exchange(caller_, std::nullopt))
@@ -26,12 +26,25 @@ public:
   std::size_t queued_bytes() const override { return 0; }
   void set_reading(bool /*on*/) override {}
   void finish() override { close(); }
-  std::string peer_address() const override { return "127.0.0.1"; }
+  std::string peer_address() const override { return address_; }
   bool is_in_process() const override { return true; }
 
 private:
   std::optional<caf::response_promise> caller_;
+  std::string address_;
 };
+
+// On a socket, `http::connection` does this.
+void limit_in_process_body(http::request& request, const http::limits& limits) {
+  if (request.body.empty())
+    return;
+  request.body_length = request.body.size();
+  request.body_max = limits.body_bytes_for ? limits.body_bytes_for(request)
+                                           : limits.body_bytes;
+  request.body_too_large = request.body_length > request.body_max;
+  if (request.body_too_large)
+    request.body.clear();
+}
 
 } // namespace
 
@@ -39,13 +52,16 @@ bool activate_in_process(http_session_state& session,
                          const remote_request& call,
                          caf::response_promise caller) {
   PRAETOR_ASSERT(session.is<awaiting_request>());
-  session.stream = std::make_unique<in_process_stream>(std::move(caller));
   auto parsed = std::make_shared<http::request>(request_of(call));
+  const auto* client = parsed->find_header(client_header);
+  session.stream = std::make_unique<in_process_stream>(
+      std::move(caller), client ? *client : "127.0.0.1");
   if (!http::read_target(*parsed)) {
     respond_in_process(*session.stream,
                        *http::error_reply(400, "400 Bad Request"), nullptr);
     return false;
   }
+  limit_in_process_body(*parsed, session.services->bounds);
   session.activity = active_request{.request = std::move(parsed)};
   return true;
 }

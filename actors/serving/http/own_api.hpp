@@ -2,7 +2,8 @@
 
 // A connection to this agent's HTTP API without a socket. It has an HTTP
 // session of its own, so it gets what any client with the same token would get,
-// on servers and on client agents.
+// on servers and on client agents. A request on behalf of a remote client names
+// that client's address in `client_header`.
 
 #include "actors/runtime/api_client.hpp"
 
