@@ -2,6 +2,7 @@
 
 #include "http/json/read.hpp"
 #include "http/xds/access.hpp"
+#include "http/xds/access_logs.hpp"
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/rbac.hpp"
@@ -21,38 +22,12 @@ using protobuf::message;
 
 namespace {
 
-// The members have the names that readers of Consul's access logs look for.
-constexpr const char* usual_log_line = R"json({
-  "start_time": "%START_TIME%", "duration": "%DURATION%",
-  "protocol": "%PROTOCOL%", "method": "%REQ(:METHOD)%",
-  "authority": "%REQ(:AUTHORITY)%",
-  "path": "%REQ(X-ENVOY-ORIGINAL-PATH?:PATH)%",
-  "request_id": "%REQ(X-REQUEST-ID)%", "user_agent": "%REQ(USER-AGENT)%",
-  "response_code": "%RESPONSE_CODE%", "response_flags": "%RESPONSE_FLAGS%",
-  "response_code_details": "%RESPONSE_CODE_DETAILS%",
-  "connection_termination_details": "%CONNECTION_TERMINATION_DETAILS%",
-  "bytes_received": "%BYTES_RECEIVED%", "bytes_sent": "%BYTES_SENT%",
-  "downstream_remote_address": "%DOWNSTREAM_REMOTE_ADDRESS%",
-  "downstream_local_address": "%DOWNSTREAM_LOCAL_ADDRESS%",
-  "requested_server_name": "%REQUESTED_SERVER_NAME%",
-  "route_name": "%ROUTE_NAME%", "x_forwarded_for": "%REQ(X-FORWARDED-FOR)%",
-  "upstream_local_address": "%UPSTREAM_LOCAL_ADDRESS%",
-  "upstream_service_time": "%RESP(X-ENVOY-UPSTREAM-SERVICE-TIME)%",
-  "upstream_transport_failure_reason": "%UPSTREAM_TRANSPORT_FAILURE_REASON%",
-  "downstream_peer": "%DOWNSTREAM_PEER_URI_SAN%",
-  "upstream_cluster": "%UPSTREAM_CLUSTER%", "upstream_host": "%UPSTREAM_HOST%"
-})json";
-
-// A registration needs only service:write, so with ACLs it decides neither
-// which file Envoy writes nor what it writes there.
 const model::access_logs_config& access_log_settings(plan& to) {
   auto& merged = to.own.access_logs;
   if (!to.mesh.site.has_acls || merged.type != "file")
     return merged;
   auto& central = to.mesh.global_settings().access_logs;
-  if (merged.path == central.path &&
-      merged.text_format == central.text_format &&
-      merged.json_format == central.json_format)
+  if (!overrides_log_file(merged, central))
     return merged;
   to.complain("Proxy.AccessLogs is ignored: with ACLs, only proxy-defaults can "
               "set the path and the format of a log file");
