@@ -90,6 +90,10 @@ result<issued_leaf> providers::sign_leaf(const leaf_request& leaf) {
   if (!uses_vault(leaf.authority))
     return issue_leaf(leaf);
   auto names = leaf_names(leaf);
+  if (!leaf.csr.empty()) {
+    auto key = requested_key(leaf.csr);
+    return key ? sign_in_vault(leaf.authority, leaf.csr, names) : key.failure();
+  }
   auto csr = make_signing_request();
   auto issued =
       csr ? sign_in_vault(leaf.authority, csr->request, names) : csr.failure();

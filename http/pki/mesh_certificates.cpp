@@ -1,6 +1,7 @@
 #include "http/pki/mesh_certificates.hpp"
 
 #include "http/json/lenient_read.hpp"
+#include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
 #include "http/pki/maker.hpp"
 #include "http/uri.hpp"
@@ -432,7 +433,10 @@ result<issued_leaf> issue_leaf(const leaf_request& wanted) {
   auto& authority = wanted.authority;
   auto name = model::fold(wanted.service);
   std::erase_if(name, [](char c) { return !is_letter(c) && !is_digit(c); });
-  certificate_maker made;
+  auto key = wanted.csr.empty() ? private_key_ptr() : requested_key(wanted.csr);
+  if (!key)
+    return key.failure();
+  auto made = *key ? certificate_maker(*std::move(key)) : certificate_maker();
   made.name(mesh_name(std::move(name), "svc.default", authority.cluster_id));
   return sign_for_mesh(made, key_id(made.key()), leaf_names(wanted), authority,
                        wanted.ttl, wanted.now);

@@ -63,6 +63,7 @@ struct leaf_request {
   std::int64_t now = 0;
   std::vector<std::string> hosts = {}; // names of DNS
   std::string uri = {};                // replaces the service's SPIFFE ID
+  std::string csr = {}; // PEM; contributes only its key. Empty: a new key
 };
 
 struct issued_leaf {
