@@ -198,6 +198,24 @@ struct set_authority {
 struct sign_intermediate {
   std::string request; // PEM
 };
+/// A leaf certificate for the key of a signing request.
+struct sign_csr {
+  std::string request; // PEM
+  std::string uri;     // its SPIFFE ID
+  std::string service; // in that ID, or `mesh_gateway_leaf`
+};
+/// A read of the public gRPC services.
+struct grpc_read {
+  enum class kind : std::uint8_t {
+    any_token,     // succeeds if the token exists
+    authenticated, // the same, except for the anonymous token
+    bootstrap_params,
+  };
+  kind what{};
+  std::string node = {};
+  std::string node_id = {};
+  std::string proxy_id = {};
+};
 
 struct set_weights {
   std::string id;
@@ -240,7 +258,7 @@ using any_request = std::variant<
     remove_peer, transfer_leadership, server_health, fire_event, list_events,
     update_coordinate, datacenter_coordinates, set_token, told,
     leaf_certificate, authorize, set_authority, sign_intermediate, set_weights,
-    order, order_step, list_watchers, list_proxies>;
+    order, order_step, list_watchers, list_proxies, sign_csr, grpc_read>;
 struct request : any_request {
   using any_request::any_request;
   PRAETOR_OUTLINED_COPIES(request);

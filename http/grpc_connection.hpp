@@ -32,7 +32,6 @@ enum class grpc_code {
   resource_exhausted = 8,
   failed_precondition = 9,
   unimplemented = 12,
-  internal = 13,
   unavailable = 14,
   unauthenticated = 16,
 };

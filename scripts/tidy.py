@@ -25,10 +25,10 @@ ROOMS = {
     "actors": ["base", "messages", "config", "runtime", "acl", "net",
                "transport", "probes", "certificates", "metrics", "profile",
                "writes", "raft", "leader", "server", "backup", "serving", "dns",
-               "gossip", "agent", "proxies", "offline", "migration", "peering",
-               "enrollment", "node", "move", "host", "sim", "lab", ""],
+               "gossip", "agent", "grpc", "proxies", "offline", "migration",
+               "peering", "enrollment", "node", "move", "host", "sim", "lab", ""],
     "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",
-             "client", "ca", "cloud", "doctor", "cli"],
+             "grpc", "client", "ca", "cloud", "doctor", "cli"],
     "storage": ["state", "disk", "consul"],
 }
 # Within protocol/: raft, gossip and health stand beside one another.

@@ -159,6 +159,13 @@ public:
       return may(resource::mesh, "", access::write);
     return may(resource::service, x.service, access::write);
   }
+  status operator()(const http::agent::sign_csr& x) const {
+    return (*this)(http::agent::leaf_certificate{x.service});
+  }
+  // It depends on the catalog, so `execute_grpc_read` authorizes it instead.
+  status operator()(const http::agent::grpc_read&) const {
+    return fail(errc::denied, "Permission denied");
+  }
   status operator()(const http::agent::authorize& x) const {
     return may(resource::service, x.target, access::write);
   }

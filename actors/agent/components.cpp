@@ -102,7 +102,8 @@ struct agent_components::router {
   routed operator()(const Request& request) const {
     namespace api = http::agent;
     if constexpr (is_any<Request, api::leaf_certificate, api::authorize,
-                         api::set_authority, api::sign_intermediate>)
+                         api::set_authority, api::sign_intermediate,
+                         api::sign_csr>)
       return to(components.connect_ca_, request);
     else if constexpr (is_any<Request, api::fire_event, api::list_events>)
       return to(components.user_events_, request);

@@ -121,10 +121,10 @@ using pending_ptr = std::shared_ptr<pending>;
 
 void ask_again(dns_responder_ptr self, const pending_ptr& job);
 
-// The token whose rights count. Queries that other nodes forward bring theirs.
+// The token whose rights count. Forwarded and gRPC queries bring theirs.
 std::string token_for(const dns_responder_state& state,
                       const dns_question& question) {
-  if (question.rules || !state.help.tokens)
+  if (question.rules || !question.token.empty() || !state.help.tokens)
     return question.token;
   return dns_secret(*state.help.tokens->now());
 }

@@ -453,7 +453,7 @@ struct dns_question {
   std::shared_ptr<dns_reply_port> from;
   /// Settings for the response; null: those of this node.
   std::shared_ptr<const dns::settings> rules;
-  /// The ACL token if another node asks; our own clients use the agent's.
+  /// The ACL token of another node or a gRPC client; others use the agent's.
   std::string token;
   client_id client{};
 };

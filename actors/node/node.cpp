@@ -328,7 +328,7 @@ void node::parts::serve() {
   for (std::size_t i = 0; i < loops.size(); ++i)
     where.push_back({loops[i].get(), &per_loop[i]->services});
   http.start(system, where, plan.for_few);
-  proxies.start(system, std::move(where));
+  proxies.start(system, std::move(where), dns.responder);
   for (auto& one : dns_listeners)
     one->start(*loops.front());
 }

@@ -3,6 +3,7 @@
 #include "actors/base/descriptors.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/grpc/grpc_api.hpp"
 #include "actors/proxies/session.hpp"
 #include "actors/serving/http/bind_order.hpp"
 
@@ -68,7 +69,8 @@ status proxy_service::open_some(const agent_config& config, bool is_secure) {
 }
 
 void proxy_service::start(caf::actor_system& system,
-                          std::vector<http_loop> loops) {
+                          std::vector<http_loop> loops,
+                          const dns_responder_actor& dns) {
   PRAETOR_ASSERT(!loops.empty());
   system_ = &system;
   loops_ = std::move(loops);
@@ -96,6 +98,11 @@ void proxy_service::start(caf::actor_system& system,
     made->agent = site;
     made->catalog = catalog;
     made->node_name = one.services->node_context->node_name;
+    if (!listeners_.empty())
+      made->api =
+          io::spawn_on(system, one.on, grpc_api,
+                       std::make_shared<const grpc_api_parts>(
+                           grpc_api_parts{one.services, open_api, dns}));
     made->board = board_;
     made->jobs = &one.services->readers->source().jobs;
     made->metrics = one.services->metrics();

@@ -29,7 +29,8 @@ public:
   void share_tls_port(tls_port_guest guest) { guest_ = std::move(guest); }
 
   /// Deals the proxies out over the loops.
-  void start(caf::actor_system& system, std::vector<http_loop> loops);
+  void start(caf::actor_system& system, std::vector<http_loop> loops,
+             const dns_responder_actor& dns);
 
   /// Any thread.
   void limit_connections(int per_client) { counts_->set_limit(per_client); }

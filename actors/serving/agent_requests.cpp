@@ -124,6 +124,8 @@ void execute(const open_request& to, const serving_parts& with,
   if (auto* what = std::get_if<http::agent::status>(&asked.request))
     return to.answer(
         render_status(with.readers->source(), *what, asked.pretty));
+  if (auto* read = std::get_if<http::agent::grpc_read>(&asked.request))
+    return execute_grpc_read(to, with, *read, asked.token);
   if (std::holds_alternative<http::agent::order>(asked.request))
     return execute_order(to, with, std::move(asked));
   if (std::holds_alternative<http::agent::set_authority>(asked.request) &&

@@ -65,6 +65,11 @@ void ask_agent(const open_request& to, const serving_parts& with,
 void execute_order(const open_request& to, const serving_parts& with,
                    http::agent_action&& asked);
 
+/// Executes an `agent::grpc_read` on a server.
+void execute_grpc_read(const open_request& to, const serving_parts& with,
+                       const http::agent::grpc_read& query,
+                       const std::string& token);
+
 /// Sends the command to the leader and shows `who` the outcome.
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who = {});

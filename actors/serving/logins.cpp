@@ -6,6 +6,7 @@
 #include "actors/serving/api_caller.hpp"
 #include "actors/serving/oidc_logins.hpp"
 #include "http/auth/method_config.hpp"
+#include "http/grpc/calls.hpp"
 #include "http/records/acl/render_acl.hpp"
 
 namespace praetor::actors {
@@ -22,6 +23,14 @@ void take_step(const open_request& to, const serving_parts& with,
                 [=, &with](const http::api_answer& got) {
                   take_step(to, with, check, check->on_answer(got), done);
                 });
+}
+
+void reject_credentials(const open_request& to, const error& cause) {
+  auto response = std::make_shared<http::rendered>(
+      *http::error_reply(http::status_of(cause.code), cause.text));
+  if (cause.code != errc::unavailable)
+    response->headers.push_back({http::grpc::bad_credentials_header, "true"});
+  to.answer(response);
 }
 
 } // namespace
@@ -81,11 +90,11 @@ void log_in(const open_request& to, const serving_parts& with,
     return log_in_with_oidc(to, with, asked, method, pretty);
   auto check = http::make_check(*method, asked.bearer, asked.now);
   if (!check)
-    return refuse(to, check.failure());
+    return reject_credentials(to, check.failure());
   run_credential_check(
       to, with, *check, [=, &with](const result<model::acl_identity>& who) {
         if (!who)
-          return refuse(to, who.failure());
+          return reject_credentials(to, who.failure());
         auto made = login_write(to, with, asked, *method, *who, pretty);
         if (!made)
           return refuse(to, made.failure());

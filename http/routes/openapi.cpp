@@ -89,6 +89,8 @@ constexpr parameter parameters[] = {
     {"near", "string",
      "Sort by round-trip time from this node; _agent means the local agent"},
     {"node", "string", "A node name; for events, a regular expression"},
+    {"node-id", "string", "The ID of a node"},
+    {"proxy-id", "string", "The service ID of a proxy"},
     {"node-meta", "string",
      "Return only nodes with this metadata, as key:value"},
     {"note", "string", "The output to store with the check"},

@@ -32,7 +32,8 @@ runs_on place_agent_request([[maybe_unused]] const T& request) {
                                  remove_peer, transfer_leadership,
                                  update_coordinate, datacenter_coordinates,
                                  order, list_watchers, leaf_certificate,
-                                 authorize, set_authority, sign_intermediate>) {
+                                 authorize, set_authority, sign_intermediate,
+                                 sign_csr, grpc_read>) {
     return runs_on::server;
   } else {
     static_assert(

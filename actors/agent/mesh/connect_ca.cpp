@@ -6,8 +6,10 @@
 #include "actors/messages/job_board.hpp"
 #include "http/ca/config_keys.hpp"
 #include "http/ca/providers.hpp"
+#include "http/pki/maker.hpp"
 #include "http/records/agent/connect.hpp"
 #include "http/records/mesh/permissions.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
@@ -144,6 +146,44 @@ void on_leaf_query_timeout(connect_ca_ptr self, std::uint64_t id) {
   query.respond(leaf_response(query.call, lookup));
 }
 
+void sign_workload_csr(connect_ca_ptr self,
+                       const authorized<http::agent::sign_csr>& call,
+                       const reply_callback& respond) {
+  auto& state = self->state;
+  auto& context = *state.context;
+  auto ca = current_ca(context);
+  if (!ca || !http::ca::can_sign(*ca))
+    return respond(
+        http::error_reply(503, "the CA cannot sign certificates yet"));
+  http::leaf_request leaf{.authority = *ca,
+                          .datacenter = context.config().datacenter,
+                          .service = call.request.service,
+                          .now = context.unix_seconds(),
+                          .csr = call.request.request};
+  if (auto uri = http::leaf_names(leaf).uri;
+      http::percent_decode(uri) != call.request.uri)
+    return respond(
+        http::error_reply(400, "the SPIFFE ID of the CSR must be " + uri));
+  auto lease = state.csr_quota.acquire(call.client());
+  if (!lease)
+    return respond(http::error_reply(429, "too many CSRs wait for Vault"));
+  if (auto ok = state.leaves.limit().take(ca->config_json, context.time->now());
+      !ok)
+    return respond(http::error_reply(429, ok.failure().text));
+  auto settings = http::read_authority_settings(ca->config_json);
+  leaf.ttl = (settings ? *settings : http::authority_settings()).leaf_ttl;
+  state.signer.run<http::issued_leaf>(
+      self, http::ca::uses_vault(*ca),
+      // `leaf` refers to the CA.
+      [ca, leaf](auto& providers) { return providers.sign_leaf(leaf); },
+      [respond, lease](auto& issued) {
+        if (issued)
+          return respond(http::text_reply(issued->certificate));
+        auto& [code, text] = issued.failure();
+        respond(http::error_reply(code == errc::bad_input ? 400 : 503, text));
+      });
+}
+
 // -- intentions ---------------------------------------------------------------
 
 const char* default_decision_reason(const agent_config& config, bool denies) {
@@ -253,6 +293,7 @@ connect_ca_actor::behavior_type connect_ca(connect_ca_ptr self,
       api_handler(self, authorize_connection),
       api_handler(self, configure_ca),
       api_handler(self, sign_intermediate),
+      api_handler(self, sign_workload_csr),
       [=](at::lead, bool has_leader) {
         self->state.has_leader = has_leader;
         if (has_leader && manages_ca(*self->state.context))

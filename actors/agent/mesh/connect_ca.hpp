@@ -15,12 +15,15 @@ namespace praetor::actors {
 /// Limits the blocking queries on leaf certificates. Further queries are
 /// answered without blocking.
 inline constexpr std::size_t leaf_queries_max = 16'384;
+/// Limits the CSRs that wait for Vault.
+inline constexpr std::size_t pending_csrs_max = 256;
 /// Limits the services that are remembered for the `X-Cache` header.
 inline constexpr std::size_t authorized_targets_max = 16'384;
 
 using connect_ca_actor = caf::typed_actor<
     serves<http::agent::leaf_certificate>, serves<http::agent::authorize>,
     serves<http::agent::set_authority>, serves<http::agent::sign_intermediate>,
+    serves<http::agent::sign_csr>,
     /// Whether the cluster has a known leader, which bootstrapping requires.
     caf::reacts_to<at::lead, bool>,
     /// Timer: maintain the CA.
@@ -49,6 +52,7 @@ struct connect_ca_state {
   leaf_cache leaves;
   std::map<std::uint64_t, blocked_query> queries; // by ID
   fair_quota query_quota{leaf_queries_max};
+  fair_quota csr_quota{pending_csrs_max};
   std::uint64_t next_query_id = 1;
   bool is_poll_scheduled = false;
   /// Hashes of the target services of earlier intention checks, so that a

@@ -51,6 +51,9 @@ public:
   void complete(const order& ordered, const result<http::issued_leaf>& leaf,
                 const storage::state& state, std::uint64_t now_ms);
 
+  /// Certificates that are not cached count against the same limit.
+  signing_limit& limit() { return limit_; }
+
 private:
   struct attempt {
     error failure;
