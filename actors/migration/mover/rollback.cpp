@@ -286,7 +286,7 @@ status verify_restore(mover_round& round, consul_replica& replica) {
   const auto& consul = snapshot->content;
   auto index = round.record().pending_restore;
   auto exported = round.local();
-  exported.acl = without_custom_templates(exported.acl);
+  exported.acl = without_custom_templates(without_sign_on(exported.acl));
   auto missing = unrestored_records(exported, consul.made, index);
   if (consul.rollback_marker != index)
     missing = {"the marker of this restore"};
