@@ -67,9 +67,10 @@ void resolve_token(self_ptr self, stream_key key, const std::string& token) {
 // The client may have logged in a moment ago, so a follower catches up first.
 void open_stream(self_ptr self, catalog_subscription client) {
   const auto& services = *self->state.parts->services;
-  if (client.token.empty() && services.access)
-    client.token = http::xds::or_else(services.access->own()->user,
-                                      model::anonymous_secret);
+  // Every pod can reach this port, so the server's default token does not
+  // apply.
+  if (client.token.empty())
+    client.token = model::anonymous_secret;
   const stream_key key{client.session->id(), client.call};
   if (!self->state.streams->add(key, client))
     return;
