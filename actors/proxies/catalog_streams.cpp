@@ -115,6 +115,7 @@ void catalog_streams::remove(stream_key key) {
     admitted_.erase(admitted_.find(closed.name));
   }
   above_share_.erase(key);
+  duplicates_.erase(key);
 }
 
 // -- reviewing one stream -----------------------------------------------------
@@ -170,8 +171,12 @@ bool catalog_streams::admit(stream& open) {
   update_balance();
   open.name = open.record->node + "/" + open.record->id; // one spelling
   auto now = services_->time->now();
-  auto outcome =
-      balance_.admit(open.name, admitted_.size() - above_share_.size(), now);
+  // Many streams for one proxy must not displace other proxies.
+  const bool is_duplicate = admitted_.contains(open.name);
+  auto outcome = balance_.admit(open.name,
+                                admitted_.size() - above_share_.size() -
+                                    (is_duplicate ? 0 : duplicates_.size()),
+                                now);
   if (outcome == verdict::rejected) {
     services_->measured->count("xds.server.stream_redirected", now);
     close(open.key, http::grpc_code::resource_exhausted, share_exceeded_text);
@@ -179,6 +184,8 @@ bool catalog_streams::admit(stream& open) {
   }
   if (outcome == verdict::above_share)
     above_share_.insert(open.key);
+  else if (is_duplicate)
+    duplicates_.insert(open.key);
   admitted_.insert(open.name);
   jobs_->succeed(xds_token_job, open.name);
   return true;
@@ -303,7 +310,10 @@ void catalog_streams::drain() {
       takes_all ? streams_.size() : admitted_.size() - above_share_.size());
   for (auto next = streams_.begin(); count > 0 && next != streams_.end();) {
     const auto& open = (next++)->second;
-    if (!takes_all && (!open.group || above_share_.contains(open.key)))
+    const bool is_next = duplicates_.empty()
+                             ? open.group && !above_share_.contains(open.key)
+                             : duplicates_.contains(open.key);
+    if (!takes_all && !is_next)
       continue;
     --count;
     services_->measured->count("xds.server.streamDrained",

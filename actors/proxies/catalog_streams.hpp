@@ -79,6 +79,7 @@ private:
   std::map<stream_key, stream> streams_;
   std::multiset<std::string> admitted_; // names
   std::set<stream_key> above_share_;    // admitted, and exempt from draining
+  std::set<stream_key> duplicates_;     // of other streams; drained first
   std::optional<stream_key> sweep_;     // where the current sweep continues
   std::array<std::uint64_t, 4> swept_versions_{};
   instant sweep_due_; // even without a change, because tokens expire
