@@ -11,7 +11,8 @@
 
 namespace praetor::actors {
 
-/// A new plan for a stream or, without one, the status that closes it. Local.
+/// A new plan for a stream or, without one, the status that closes it. An
+/// update with neither says that the stream is authorized. Local.
 struct catalog_update {
   std::int32_t call = 0;
   shared_plan_ptr plan = {};

@@ -187,6 +187,7 @@ bool catalog_streams::admit(stream& open) {
   else if (is_duplicate)
     duplicates_.insert(open.key);
   admitted_.insert(open.name);
+  act_.send(open.client.session, {.call = open.key.second});
   jobs_->succeed(xds_token_job, open.name);
   return true;
 }

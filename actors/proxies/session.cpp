@@ -51,7 +51,7 @@ bool charge_stranger(proxy_session_ptr self) {
   bool is_admitted = false;
   for (auto& [call, stream] : state.calls) {
     held += stream.named_bytes;
-    is_admitted = is_admitted || !stream.proof.empty();
+    is_admitted = is_admitted || stream.is_admitted || !stream.proof.empty();
   }
   auto charge = is_admitted ? 0 : held - std::min(held, stranger_bytes_each);
   auto& total = state.parts->strangers->bytes;
@@ -283,7 +283,9 @@ void on_catalog_update(proxy_session_ptr self, const catalog_update& update) {
   if (found == self->state.calls.end())
     return;
   auto& stream = found->second;
-  if (!update.plan) {
+  if (!update.plan && update.code == grpc_code::ok) {
+    stream.is_admitted = true;
+  } else if (!update.plan) {
     end_call(self, update.call, update.code, update.cause);
   } else if (!update.plan->is_replaced) {
     auto& planned = update.plan->content;

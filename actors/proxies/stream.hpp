@@ -28,7 +28,8 @@ struct proxy_stream {
   bool is_proxy = true;       // or a program that calls services itself
   bool is_in_catalog = false; // `catalog_proxies` authorizes and plans it
   std::string fault;          // of its settings
-  std::string proof; // of its configuration, see `configuration::proof`
+  std::string proof;        // of its configuration, see `configuration::proof`
+  bool is_admitted = false; // by `catalog_proxies`, before it has a `proof`
   bool is_being_checked = false;
   std::optional<instant> opened_at; // until its first configuration is ready
   std::size_t named_bytes = 0;  // of the resources that its requests have named
