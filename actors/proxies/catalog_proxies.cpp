@@ -10,6 +10,7 @@ namespace {
 
 // CAF searches an actor's pending requests linearly, and each query is one.
 constexpr std::size_t feed_actors = 32;
+constexpr std::size_t pending_audits_max = 1024;
 
 struct actor_state {
   actor_state() = default;
@@ -22,6 +23,7 @@ struct actor_state {
   timer_id timer;
   bool is_idle = true; // `timer` has the long interval
   bool is_flushing = false;
+  std::size_t pending_audits = 0;
 };
 using self_ptr = io::pinned_ptr<catalog_proxies_actor, actor_state>;
 
@@ -62,6 +64,22 @@ void resolve_token(self_ptr self, stream_key key, const std::string& token) {
                self->state.streams->on_resolved(key);
                continue_work(self);
              });
+}
+
+// The HTTP API denies and logs the same request as for a proxy on an agent.
+void audit_denial(self_ptr self, const catalog_subscription& client,
+                  const std::string& service) {
+  auto& state = self->state;
+  if (!state.parts->has_audit_log || state.pending_audits == pending_audits_max)
+    return;
+  ++state.pending_audits;
+  auto api = std::make_shared<own_api>();
+  api->call(
+      self, state.parts->open_api,
+      {.target = http::xds::identity_question(service),
+       .token = client.token,
+       .headers = {{client_header, client.address}}},
+      [self, api](const http::api_response&) { --self->state.pending_audits; });
 }
 
 // The client may have logged in a moment ago, so a follower catches up first.
@@ -107,7 +125,8 @@ run(self_ptr self, std::shared_ptr<const catalog_proxies_parts> parts) {
   state.streams = std::make_unique<catalog_streams>(
       *state.parts, *tokens,
       catalog_streams::effects{send, std::bind_front(resolve_token, self),
-                               std::bind_front(follow_query, self)});
+                               std::bind_front(follow_query, self),
+                               std::bind_front(audit_denial, self)});
   schedule_tick(self);
   return {
       [=](at::watch, const catalog_subscription& client) {

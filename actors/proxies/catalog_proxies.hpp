@@ -32,6 +32,7 @@ struct catalog_subscription {
   std::string node = {};
   std::string proxy = {}; // its service ID
   std::string envoy_version = {};
+  std::string address = {}; // of the connection
 };
 
 using catalog_proxies_actor =
@@ -48,6 +49,7 @@ struct catalog_proxies_parts {
   http::xds::proxy_site site;
   std::shared_ptr<proxy_board> board;
   bool balances_streams = true;
+  bool has_audit_log = false;
 };
 
 catalog_proxies_actor spawn_catalog_proxies(caf::actor_system& system,

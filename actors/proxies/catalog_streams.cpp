@@ -63,6 +63,11 @@ situation_of(const shared_state& node, const storage::catalog_table& catalog) {
   return found;
 }
 
+const std::string& served_service(const model::service& proxy) {
+  return proxy.kind == "connect-proxy" ? proxy.proxy->destination_name
+                                       : proxy.name;
+}
+
 // The denial of a shared query names the accessor ID of another proxy's token.
 std::string without_accessor(const std::string& denial) {
   auto reason = denial.find(" lacks ");
@@ -130,6 +135,7 @@ void catalog_streams::deny(stream& open, http::grpc_code code,
       jobs_->fail(xds_token_job,
                   "the ACL token of " + name + " was rejected: " + cause.text,
                   name);
+  act_.audit(open.client, record ? served_service(*record) : open.client.proxy);
   close(open.key, code, cause.text);
 }
 
@@ -156,10 +162,7 @@ bool catalog_streams::authorize(stream& open) {
     allowed = lacks_permission(*rights, resource::service, access::write,
                                "any service");
   else if (const auto& proxy = open.record)
-    allowed = require_stored(*rights, resource::service,
-                             proxy->kind == "connect-proxy"
-                                 ? proxy->proxy->destination_name
-                                 : proxy->name,
+    allowed = require_stored(*rights, resource::service, served_service(*proxy),
                              access::write, "the service of this proxy");
   if (!allowed)
     deny(open, http::grpc_code::permission_denied, allowed.failure());

@@ -17,6 +17,9 @@ public:
     /// Asks the primary datacenter about a token, then calls `on_resolved`.
     std::function<void(stream_key, const std::string& token)> resolve;
     plan_groups::subscriber subscribe;
+    /// The client lacks service:write on the service.
+    std::function<void(const catalog_subscription&, const std::string& service)>
+        audit;
   };
 
   catalog_streams(const catalog_proxies_parts& parts, token_pool& tokens,

@@ -85,9 +85,9 @@ void proxy_service::start(caf::actor_system& system,
   site.has_acls = checks_tokens_;
   catalog_proxies_actor catalog;
   if (auto& last = loops_.back(); is_server_ && !listeners_.empty())
-    catalog =
-        spawn_catalog_proxies(system, {last.on, last.services, api_of(last),
-                                       site, board_, balances_streams_});
+    catalog = spawn_catalog_proxies(
+        system, {last.on, last.services, api_of(last), site, board_,
+                 balances_streams_, last.services->audit != nullptr});
   for (auto& one : loops_) {
     auto open_api = api_of(one);
     auto made = std::make_shared<proxy_session_parts>();

@@ -338,7 +338,8 @@ void subscribe_to_catalog(proxy_session_ptr self, std::int32_t call,
   self->send(parts.catalog, at::watch::value,
              catalog_subscription{caf::actor_cast<catalog_reader_actor>(self),
                                   call, stream.token, node, stream.client,
-                                  stream.envoy_version});
+                                  stream.envoy_version,
+                                  self->state.stream->peer_address()});
   stream.is_in_catalog = true;
   stream.client = node + "/" + stream.client;
 }
