@@ -6,6 +6,7 @@ the tree below ROOT, what to run in it, and a manifest that names both. TIME
 goes into all dates, so that the same tree gives the same image.
 """
 
+import argparse
 import datetime
 import gzip
 import hashlib
@@ -13,7 +14,6 @@ import io
 import json
 import os
 import platform
-import sys
 import tarfile
 
 MACHINES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -36,20 +36,22 @@ def layer_of(root: str, time: int) -> bytes:
     return out.getvalue()
 
 
-def configuration(layer: bytes, time: int, entry: str) -> bytes:
-    made = datetime.datetime.fromtimestamp(time, datetime.timezone.utc)
-    machine = platform.machine()
+def configuration(layer: bytes, options: argparse.Namespace) -> bytes:
+    made = datetime.datetime.fromtimestamp(options.time, datetime.timezone.utc)
+    has_script = os.path.exists(options.root + ENTRY_SCRIPT)
     return json.dumps({
         "created": made.strftime("%Y-%m-%dT%H:%M:%SZ"),
-        "architecture": MACHINES.get(machine, machine),
+        "architecture": MACHINES.get(options.machine, options.machine),
         "os": "linux",
         "config": {
-            "Entrypoint": [entry],
+            "Entrypoint": [ENTRY_SCRIPT if has_script else "/bin/praetor"],
             "Cmd": ["agent", "-dev", "-client=0.0.0.0"],
             "Env": ["PATH=/usr/local/bin:/bin",
                     "PRAETOR_CONFIG_DIR=/consul/config",
                     "PRAETOR_DATA_DIR=/consul/data"],
             "ExposedPorts": {port: {} for port in PORTS},
+            "Labels": dict(f"org.opencontainers.image.{one}".split("=", 1)
+                           for one in options.label),
             "Volumes": {"/consul/data": {}},
         },
         "rootfs": {"type": "layers",
@@ -58,21 +60,25 @@ def configuration(layer: bytes, time: int, entry: str) -> bytes:
 
 
 def main() -> None:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    root, name, time, output = sys.argv[1], sys.argv[2], int(sys.argv[3]), \
-        sys.argv[4]
-    layer = layer_of(root, time)
-    has_script = os.path.exists(root + ENTRY_SCRIPT)
-    config = configuration(layer, time,
-                           ENTRY_SCRIPT if has_script else "/bin/praetor")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("root")
+    parser.add_argument("name")
+    parser.add_argument("time", type=int)
+    parser.add_argument("output")
+    parser.add_argument("--machine", default=platform.machine())
+    parser.add_argument("--label", action="append", default=[],
+                        help="KEY=VALUE, below org.opencontainers.image")
+    options = parser.parse_args()
+    time = options.time
+    layer = layer_of(options.root, time)
+    config = configuration(layer, options)
     config_name = f"{hashlib.sha256(config).hexdigest()}.json"
-    manifest = [{"Config": config_name, "RepoTags": [name],
+    manifest = [{"Config": config_name, "RepoTags": [options.name],
                  "Layers": ["layer.tar"]}]
     files = {config_name: config,
              "layer.tar": gzip.compress(layer, 6, mtime=time),
              "manifest.json": json.dumps(manifest).encode()}
-    with tarfile.open(output, "w") as archive:
+    with tarfile.open(options.output, "w") as archive:
         for path, content in files.items():
             entry = tarfile.TarInfo(path)
             entry.size = len(content)

@@ -1,19 +1,22 @@
 #!/usr/bin/env python3
-"""Collects the notices of libraries: notices.py PROGRAM OUTPUT [LIBRARY]...
+"""Collects the notices of libraries: notices.py PROGRAM OUTPUT [PART]...
 
 Parts of the libraries that the program links are compiled into it, and some
-packages bring whole libraries along, which are named after the output. Their
-licences ask that their texts go with them. The texts are those that Debian
-installs with each library, so on another system this only says so. Meson
-calls this during the installation; DESTDIR goes before the output.
+packages bring further parts along. Their licences ask that their texts go with
+them. A PART is a file that Debian installed, or a manifest like that of a
+portable build. Meson calls this during the installation; DESTDIR goes before
+the output.
 """
 
+import json
 import os
 import pathlib
 import re
 import shutil
 import subprocess
 import sys
+from typing import NamedTuple
+from urllib.parse import quote
 
 DOCUMENTS = pathlib.Path("/usr/share/doc")
 COMMON = re.compile(r"/usr/share/common-licenses/([A-Za-z0-9.+-]*[A-Za-z0-9])")
@@ -21,9 +24,17 @@ COMMON = re.compile(r"/usr/share/common-licenses/([A-Za-z0-9.+-]*[A-Za-z0-9])")
 # text for all of Boost has two megabytes.
 NOTHING_ASKED = re.compile(r"libboost-")
 HEADER = """\
-praetor contains parts of these libraries, or comes with them. The source of
-each is the Debian source package of the given name and version.
+praetor contains parts of these libraries, or comes with them. The package URL of
+each names the Debian or conda-forge package that has its source.
 """
+
+
+class Component(NamedTuple):
+    name: str
+    version: str
+    purl: str
+    notice: pathlib.Path
+    license: str = ""  # an SPDX expression, which Debian does not record
 
 
 def linked(program: str) -> list[str]:
@@ -51,39 +62,57 @@ def packages_of(libraries: list[str]) -> list[str]:
     return sorted(set(owners.values()))
 
 
-def source_of(package: str) -> str:
-    return subprocess.run(
+def installed(package: str) -> Component:
+    name, version = subprocess.run(
         ["dpkg-query", "-W", "-f", "${source:Package} ${source:Version}",
-         package], text=True, stdout=subprocess.PIPE, check=True).stdout
+         package], text=True, stdout=subprocess.PIPE, check=True).stdout.split()
+    return Component(name, version,
+                     f"pkg:deb/debian/{name}@{quote(version)}?arch=source",
+                     DOCUMENTS / package.split(":")[0] / "copyright")
 
 
-def collect(libraries: list[str]) -> str:
-    """The text of each source package once, then the licences they name."""
-    sources: dict[str, str] = {}
-    for package in packages_of(libraries):
-        if not NOTHING_ASKED.match(package):
-            text = (DOCUMENTS / package.split(":")[0] / "copyright").read_text()
-            sources.setdefault(source_of(package), text)
-    everything = HEADER
-    for source, text in sources.items():
-        everything += f"\n{'=' * 72}\n{source}\n{'=' * 72}\n\n{text}"
-    for name in sorted(set(COMMON.findall(everything))):
+def listed(manifest: pathlib.Path) -> list[Component]:
+    return [Component(one["name"], one["version"], one["purl"],
+                      manifest.parent / one["notice"], one.get("license", ""))
+            for one in json.loads(manifest.read_text())["components"]]
+
+
+def components_of(program: str, *parts: str) -> list[Component]:
+    tree = pathlib.Path(program).parent.parent
+    if (tree / "manifest.json").exists() and (tree / "lib/praetor").exists():
+        manifests = [tree / "manifest.json", *map(pathlib.Path, parts)]
+        return [one for manifest in manifests for one in listed(manifest)]
+    return [installed(one) for one in packages_of([*linked(program), *parts])]
+
+
+def render(components: list[Component]) -> bytes:
+    """Each text once, and then the licences that the texts refer to."""
+    titles: dict[str, set[str]] = {}
+    for one in components:
+        if not NOTHING_ASKED.match(one.notice.parent.name):
+            text = one.notice.read_text("utf-8", errors="replace")
+            titles.setdefault(text, set()).add(
+                f"{one.name} {one.version} ({one.purl})")
+    for name in sorted(set(COMMON.findall("".join(titles)))):
         text = pathlib.Path("/usr/share/common-licenses", name).read_text()
-        everything += f"\n{'=' * 72}\n{name}\n{'=' * 72}\n\n{text}"
-    return everything
+        titles.setdefault(text, set()).add(name)
+    lines = [HEADER]
+    for text, names in titles.items():
+        lines += ["=" * 72, *sorted(names), "=" * 72, "", text]
+    return "\n".join(lines).encode()
 
 
 def main() -> None:
     if len(sys.argv) < 3:
         sys.exit(__doc__)
-    program, output, *libraries = sys.argv[1:]
+    program, output, *parts = sys.argv[1:]
     if not shutil.which("dpkg-query"):
         print("No notices of libraries are installed: this system does not "
               "have Debian's texts.")
         return
     path = pathlib.Path(os.environ.get("DESTDIR", "") + output)
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(collect(linked(program) + libraries))
+    path.write_bytes(render(components_of(program, *parts)))
 
 
 if __name__ == "__main__":

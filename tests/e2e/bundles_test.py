@@ -2,11 +2,10 @@
 """What needs no package manager: the tree for other systems, and the container
 image."""
 
-import contextlib
 import json
-import subprocess
 import tarfile
 
+from images import container_command, extract_image, running
 from machine import enter
 from node import check, contains, equal, main, Node, run, test, until
 from packages import check_manual, need, pack
@@ -32,42 +31,8 @@ def unpacked(binary, home):
 
 
 def unpack_image(kind, binary, home):
-    """Returns the root directory and the configuration of an image."""
-    need("systemd-nspawn")
-    with tarfile.open(pack(kind, binary)) as archive:
-        archive.extractall(home)
-    manifest, = json.loads((home / "manifest.json").read_text())
-    settings = json.loads((home / manifest["Config"]).read_text())
-    root = home / "root"
-    with tarfile.open(home / manifest["Layers"][0]) as layer:
-        layer.extractall(root)
-    unpacked_layer = run("sh", "-c", f"gzip -dc {home}/layer.tar | sha256sum")
-    equal(settings["rootfs"]["diff_ids"],
-          [f"sha256:{unpacked_layer.out.split()[0]}"], "the layer's checksum")
-    contains((root / "usr/share/doc/praetor/NOTICES").read_text(), "glibc")
-    check_manual(root / "usr")
+    root, settings = extract_image(pack(kind, binary), home)
     return root, settings["config"]
-
-
-def container_command(root, config, **variables):
-    environment = [*config["Env"], *map("=".join, variables.items())]
-    return ["systemd-nspawn", "--quiet", "--private-network", "--register=no",
-            "--keep-unit", "--pipe", f"--directory={root}",
-            *(f"--setenv={one}" for one in environment)]
-
-
-@contextlib.contextmanager
-def running(root, config, local_config, command, **variables):
-    container = subprocess.Popen(
-        container_command(root, config, **variables,
-                          CONSUL_LOCAL_CONFIG=json.dumps(local_config))
-        + command,
-        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
-    try:
-        yield container
-    finally:
-        container.terminate()
-        container.wait()
 
 
 @test("the image runs an agent, and has the notices of its libraries")

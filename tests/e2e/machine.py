@@ -21,16 +21,25 @@ BOOT_SECONDS = 60
 COMMAND_SECONDS = 120
 
 
+def first_child(process):
+    """It may still be a helper of systemd-nspawn, which exits early."""
+    pid = process.pid
+    children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text()
+    return children.partition(" ")[0]
+
+
 def enter(process, *command, only="--all"):
     """Runs a command in the namespaces of what systemd-nspawn has started, or
     in one of them."""
-    pid = process.pid
-    # The first child may still be a helper, which ends early.
-    children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text()
-    if not children:
+    child = first_child(process)
+    if not child:
         return Output(1, "", "nothing runs yet")
-    return run("nsenter", f"--target={children.split()[0]}", only, *command,
+    return run("nsenter", f"--target={child}", only, *command,
                seconds=COMMAND_SECONDS)
+
+
+def main_pid(machine):
+    return machine.run("systemctl show -P MainPID praetor").out
 
 
 class System:

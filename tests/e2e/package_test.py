@@ -6,7 +6,7 @@ import functools
 import re
 import shutil
 
-from machine import Machine, System
+from machine import Machine, System, main_pid
 from markdown_page import Page
 from moving_host import ConsulHost, check_whole_move
 from node import check, contains, equal, main, run, test, until
@@ -112,10 +112,6 @@ def first_start(binary):
         machine.run("ls /var/backups/praetor/*.snap "
                     "/var/lib/praetor/backups/*.snap").ok()
         equal(machine.run("ls -A /var/lib/praetor").out, "backups\n")
-
-
-def main_pid(machine):
-    return machine.run("systemctl show -P MainPID praetor").out
 
 
 def init_under_systemd(machine):
