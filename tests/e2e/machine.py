@@ -15,7 +15,8 @@ from packages import keep_until_exit, need
 # The package depends on the libraries of the system that built it.
 RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME", "stable")
 # What a machine has that somebody sits at, and what a test asks it with.
-PACKAGES = "systemd-sysv,dbus,curl"
+# ca-certificates, which is only recommended, takes seconds to configure.
+PACKAGES = "systemd-sysv,dbus,curl,ca-certificates"
 BUILD_SECONDS = 400
 BOOT_SECONDS = 60
 COMMAND_SECONDS = 120
@@ -56,7 +57,7 @@ class System:
             hooks.append("--customize-hook=chroot \"$1\" apt-get install -y "
                          f"-o APT::Install-Recommends=true "
                          f"--download-only {' '.join(fetched)}")
-        made = run("mmdebstrap", "--variant=minbase", f"--include={PACKAGES}",
+        made = run("mmdebstrap", "--variant=apt", f"--include={PACKAGES}",
                    "--dpkgopt=force-unsafe-io", "--skip=cleanup/apt", *hooks,
                    RELEASE, str(self.root), seconds=BUILD_SECONDS)
         if made.code:

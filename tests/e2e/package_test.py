@@ -30,7 +30,7 @@ def newer(package):
     control.write_text(control.read_text().replace("\nVersion: ",
                                                    "\nVersion: 99."))
     made = package.parent / "newer.deb"
-    run("dpkg-deb", "-Zgzip", "--build", str(tree), str(made)).ok()
+    run("dpkg-deb", "-Znone", "--build", str(tree), str(made)).ok()
     return made
 
 
