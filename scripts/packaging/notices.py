@@ -24,8 +24,8 @@ COMMON = re.compile(r"/usr/share/common-licenses/([A-Za-z0-9.+-]*[A-Za-z0-9])")
 # text for all of Boost has two megabytes.
 NOTHING_ASKED = re.compile(r"libboost-")
 HEADER = """\
-praetor contains parts of these libraries, or comes with them. The package URL of
-each names the Debian or conda-forge package that has its source.
+praetor contains parts of these libraries, or comes with them. The package URL
+of each names the Debian or conda-forge package that has its source.
 """
 
 

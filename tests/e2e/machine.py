@@ -63,6 +63,18 @@ class System:
         if made.code:
             raise Skipped("no bare Debian can be made: "
                           + made.err.strip().splitlines()[-1])
+        self.trim_index()
+
+    def trim_index(self):
+        """Each run of apt would process all of Debian's packages, but without
+        a network it can install only those that were fetched."""
+        archives = self.root.glob("var/cache/apt/archives/*.deb")
+        fetched = {f"Package: {one.name.split('_')[0]}" for one in archives}
+        for index in self.root.glob("var/lib/apt/lists/*_Packages"):
+            entries = index.read_text("utf-8").split("\n\n")
+            index.write_text("".join(
+                one + "\n\n" for one in entries
+                if one.partition("\n")[0] in fetched), "utf-8")
 
 
 class Machine:

@@ -30,10 +30,11 @@ def keep_until_exit(prefix):
 def pack(kind, binary):
     """Returns the path of a package of this binary."""
     need("dpkg", "git", "meson")
-    # Compression would take most of the time.
+    # Strong compression would take most of the time.
     made = run(SOURCES / "scripts" / "package", kind, binary,
                str(keep_until_exit("praetor-packages-")), seconds=PACK_SECONDS,
-               DPKG_DEB_COMPRESSOR_TYPE="none", XZ_OPT="-0").ok()
+               DPKG_DEB_COMPRESSOR_TYPE="gzip", DPKG_DEB_COMPRESSOR_LEVEL="1",
+               XZ_OPT="-0").ok()
     return pathlib.Path(made.out.splitlines()[-1])
 
 
