@@ -22,7 +22,7 @@ DOCUMENTS = pathlib.Path("/usr/share/doc")
 COMMON = re.compile(r"/usr/share/common-licenses/([A-Za-z0-9.+-]*[A-Za-z0-9])")
 # The Boost Software License asks for no notice with compiled programs, and the
 # text for all of Boost has two megabytes.
-NOTHING_ASKED = re.compile(r"libboost-")
+NOTHING_ASKED = re.compile(r"boost")
 HEADER = """\
 praetor contains parts of these libraries, or comes with them. The package URL
 of each names the Debian or conda-forge package that has its source.
@@ -89,10 +89,11 @@ def render(components: list[Component]) -> bytes:
     """Each text once, and then the licences that the texts refer to."""
     titles: dict[str, set[str]] = {}
     for one in components:
-        if not NOTHING_ASKED.match(one.notice.parent.name):
+        text = "The Boost Software License 1.0 asks for no notice here.\n"
+        if not NOTHING_ASKED.match(one.name):
             text = one.notice.read_text("utf-8", errors="replace")
-            titles.setdefault(text, set()).add(
-                f"{one.name} {one.version} ({one.purl})")
+        titles.setdefault(text, set()).add(
+            f"{one.name} {one.version} ({one.purl})")
     for name in sorted(set(COMMON.findall("".join(titles)))):
         text = pathlib.Path("/usr/share/common-licenses", name).read_text()
         titles.setdefault(text, set()).add(name)
