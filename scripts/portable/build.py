@@ -61,7 +61,6 @@ exe_wrapper = '{tree}/run'
 portable = true
 
 [built-in options]
-cpp_args = ['-ffile-prefix-map={SOURCE}=.']
 cpp_link_args = {LINK_FLAGS}
 """
     file = tree / "settings.ini"

@@ -33,6 +33,7 @@ DEBIAN_PACKAGES = [
     "libboost1.81-dev",
     "libcaf-dev",
     "libfmt-dev",
+    "libre2-9",  # has the copyright file
     "libre2-dev",
     "libspdlog-dev",
     "libuv1-dev",
@@ -205,6 +206,12 @@ endian = 'little'
         run("ninja", "-C", tree, "-j", jobs)
         for library in tree.glob("*.a"):
             shutil.copy(library, self.lib)
+        # actors/runtime/caf/mailbox.cpp replaces this function.
+        run(
+            *(f"{self.triple}-objcopy", "--wildcard", "--weaken-symbol"),
+            "_ZN3caf15scheduled_actor25default_exception_handler*E",
+            self.lib / "libcaf_core.a",
+        )
 
     def build_curl(self, jobs: str) -> None:
         tree = self.root / "curl/build"

@@ -11,7 +11,7 @@ add_project_arguments('-w', '-ffunction-sections', '-fdata-sections',
 static_library('compat', 'compat.cpp', install: true)
 static_library('spdlog', 'fmtlib/src/format.cc', 'spdlog/src/spdlog.cpp',
   'spdlog/src/stdout_sinks.cpp', 'spdlog/src/color_sinks.cpp',
-  cpp_args: '-DSPDLOG_COMPILED_LIB', install: true)
+  'spdlog/src/async.cpp', cpp_args: '-DSPDLOG_COMPILED_LIB', install: true)
 
 foreach name : ['caf_core', 'caf_io']
   sources = run_command('sh', '-c',
