@@ -3,6 +3,7 @@
 #include "dns/recursion.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/bytes.hpp"
+#include <algorithm>
 
 namespace praetor::actors {
 namespace {
@@ -65,7 +66,12 @@ std::optional<std::string> dns_cache::find(const std::string& scope,
   if (!found || (age_max > span{} && now - found->at > age_max))
     return std::nullopt;
   auto reply = found->reply;
-  if (const auto& samples = found->first_addresses; !samples.empty())
+  auto& samples = found->first_addresses;
+  if (!samples.empty() && found->repeats == 0)
+    std::erase_if(samples, [present = dns::addresses_in(reply)](auto& sample) {
+      return std::ranges::find(present, sample) == present.end();
+    });
+  if (!samples.empty())
     dns::move_to_front(reply, samples[found->repeats++ % samples.size()]);
   dns::set_id(reply, dns::id_of(query));
   return reply;
