@@ -120,6 +120,12 @@ struct member_decoder {
     store(*target, [&](auto& value) { member.strings(key, value); });
   }
   void operator()(std::vector<int>* target) const {
+    // Go's wording would name only the enclosing Check.
+    auto reject = [&] {
+      member.errors().end(std::string(key) + " must be a list of integers");
+    };
+    if (!member.value().is_array() && !member.value().is_null())
+      return reject();
     store(*target, [&](auto& numbers) {
       numbers.clear();
       member.list(key, "[]int", [&](const bj::value& item) {
@@ -127,7 +133,7 @@ struct member_decoder {
             number && std::in_range<int>(*number))
           numbers.push_back(static_cast<int>(*number));
         else
-          member.mismatch(item, "int");
+          reject();
       });
     });
   }
