@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include <array>
+#include <set>
 
 namespace praetor::http::cli {
 namespace json = boost::json;
@@ -46,7 +47,25 @@ std::string short_text(const json::value& value) {
   return text.size() <= short_bytes_max ? text : std::string();
 }
 
-// "Port 80 -> 81, Tags": the members that differ, and how if that is short.
+// The first few of `tags` that `others` lacks, each after `sign`.
+std::string tags_not_in(const json::value& others, const json::value& tags,
+                        const char* sign) {
+  std::set<std::string> known;
+  for (const auto& tag : items_of(others))
+    known.insert(short_text(tag));
+  std::string out;
+  for (const auto& tag : items_of(tags)) {
+    auto text = short_text(tag);
+    if (text.empty() || known.contains(text))
+      continue;
+    if (out.size() > short_bytes_max)
+      return out + " ...";
+    out.append(sign).append(printable(text));
+  }
+  return out;
+}
+
+// "Port 80 -> 81, Tags +v2": the members that differ, and how if that is short.
 std::string differences(const json::object& before, const json::object& after) {
   std::string out;
   for (const auto& [name, now] : after) {
@@ -54,6 +73,8 @@ std::string differences(const json::object& before, const json::object& after) {
     if (name == "ModifyIndex" || name == "Hash" || (old && *old == now))
       continue;
     out += (out.empty() ? "" : ", ") + std::string(name);
+    if (name == "Tags" && old)
+      out += tags_not_in(*old, now, " +") + tags_not_in(now, *old, " -");
     auto was = old ? short_text(*old) : std::string();
     auto is = short_text(now);
     if (!was.empty() && !is.empty())
