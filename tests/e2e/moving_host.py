@@ -169,6 +169,13 @@ def check_moves(host):
     host.await_web()
     host.move("-back -skip-check=migration", 2, "migrate rollback")
     migration.migrate("rollback").ok()
+    host.write("root/role", json.dumps({
+        "Name": "role", "ServiceID": "web", "TTL": "1m",
+        "TagsWhenPassing": ["primary"]}))
+    checks = "127.0.0.1:8500/v1/agent/check"
+    host.run(f"curl -f -T role {checks}/register").ok()
+    host.move("-back", 2, "remove them from check role")
+    host.run(f"curl -f -X PUT {checks}/deregister/role").ok()
     host.move("-back", 0, "now runs Consul")
     host.power_cycle("consul")
     host.move("-back", 0, "already runs Consul")
