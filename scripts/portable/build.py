@@ -41,12 +41,15 @@ def check_host() -> None:
 
 def write_runner(toolchain: Toolchain, path: Path) -> None:
     """Writes a script that runs a program of the build on glibc 2.28."""
-    (loader,) = toolchain.sysroot.glob("lib64/ld-linux-*")
-    command = [str(loader), "--inhibit-cache", "--library-path"]
-    command += [f"{toolchain.lib}:{loader.parent}"]
+    libraries = f"{toolchain.lib}:{toolchain.sysroot}/lib64"
     if toolchain.architecture == "aarch64":
-        # The default model spends most of its time authenticating pointers.
-        command = ["qemu-aarch64", "-cpu", "neoverse-n1", *command]
+        # The default model emulates pointer authentication, which is slow.
+        command = ["qemu-aarch64", "-cpu", "neoverse-n1"]
+        command += ["-L", str(toolchain.sysroot)]
+        command += ["-E", f"LD_LIBRARY_PATH={libraries}"]
+    else:
+        command = [f"{toolchain.sysroot}/lib64/ld-linux-x86-64.so.2"]
+        command += ["--inhibit-cache", "--library-path", libraries]
     write_script(path, shlex.join(command) + ' "$@"')
 
 
