@@ -279,7 +279,8 @@ private:
         found->second.definition.kind() != "ttl")
       return;
     auto id = found->first;
-    core_.on_status(id, a_status(), one_of({"", "fine", "full"}), ask("", {}));
+    std::string output = one_of({"", "fine", "full"});
+    core_.on_status(id, a_status(), output, ask("", {}));
   }
 
   void reload() {

@@ -95,11 +95,11 @@ TEST_SUITE("gossip hunt") {
           world.put_on_side(who, static_cast<int>(chance.below(2)));
           break;
         case 4:
-          if (world.is_up(who))
-            (void)world.core(who)
-                .force_leave(world.name(chance.below(members)),
-                             chance.below(2) == 0, world.now())
-                .has_value();
+          if (world.is_up(who)) {
+            bool prune = chance.below(2) == 0;
+            auto name = world.name(chance.below(members));
+            (void)world.core(who).force_leave(name, prune, world.now());
+          }
           break;
         default:
           break;

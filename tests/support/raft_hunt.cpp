@@ -90,7 +90,24 @@ struct storm {
         raft::change_kind::add_nonvoter, raft::change_kind::promote,
         raft::change_kind::promote, raft::change_kind::demote,
         raft::change_kind::remove};
-    (void)all.change(some_leader(), kinds[chance.below(5)], anyone());
+    auto target = anyone();
+    auto kind = kinds[chance.below(5)];
+    (void)all.change(some_leader(), kind, target);
+  }
+
+  void cut_link() {
+    auto to = anyone();
+    all.cut(anyone(), to);
+  }
+
+  void write_value() {
+    auto value = std::to_string(chance.below(100));
+    (void)all.write(some_leader(), value);
+  }
+
+  void transfer_leadership() {
+    auto target = anyone();
+    (void)all.transfer(some_leader(), target);
   }
 
   bool disturb(const std::string& what) {
@@ -105,7 +122,7 @@ struct storm {
     else if (what == "isolate leader")
       all.isolate(some_leader());
     else if (what == "cut")
-      all.cut(anyone(), anyone());
+      cut_link();
     else if (what == "start")
       all.start(anyone());
     else if (what == "resume")
@@ -120,7 +137,7 @@ struct storm {
   bool serve(const std::string& what) {
     if (what == "write")
       for (auto n = 1 + chance.below(4); n > 0; --n)
-        (void)all.write(some_leader(), std::to_string(chance.below(100)));
+        write_value();
     else if (what == "read")
       all.read(some_leader(), false);
     else if (what == "lease read")
@@ -128,7 +145,7 @@ struct storm {
     else if (what == "change")
       change_members();
     else if (what == "transfer")
-      (void)all.transfer(some_leader(), anyone());
+      transfer_leadership();
     else if (what == "compact")
       all.compact(anyone());
     else

@@ -232,7 +232,9 @@ operation clients::register_client::draw() {
 void clients::register_client::act() {
   auto level = chance.below(3) == 0 ? http::consistency::consistent
                                     : http::consistency::leader;
-  ask(all.some_server(*this), draw(), level, [this] { all.next_later(*this); });
+  auto what = draw();
+  ask(all.some_server(*this), std::move(what), level,
+      [this] { all.next_later(*this); });
 }
 
 void clients::register_client::ask(std::size_t at, operation what,

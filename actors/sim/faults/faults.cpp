@@ -294,11 +294,12 @@ bool storm::strike_network(fault_kind kind) {
     world_.note_fault("flap");
     keep_flapping(one, other, 2 * static_cast<int>(1 + chance_.below(6)));
     return true;
-  case clog:
+  case clog: {
     world_.note_fault("clog");
-    world_.net().clog(one, other, some(5ms, 400ms),
-                      world_.time.now() + some(20ms, lasting_));
+    auto end = world_.time.now() + some(20ms, lasting_);
+    world_.net().clog(one, other, some(5ms, 400ms), end);
     return true;
+  }
   default:
     return false;
   }
@@ -327,10 +328,11 @@ void storm::strike_down(std::size_t which, bool in_save) {
   auto& one = world_.at(which);
   if (!one.is_up())
     return;
+  auto how = crash_options();
   if (in_save)
-    world_.crash_in_save(which, chance_.below(8), crash_options());
+    world_.crash_in_save(which, chance_.below(8), how);
   else
-    world_.crash(which, crash_options());
+    world_.crash(which, how);
   world_.start_later(which, some(span{}, lasting_));
 }
 
@@ -364,10 +366,12 @@ bool storm::strike_server(fault_kind kind) {
     world_.note_fault("crash");
     strike_down(one, false);
     return true;
-  case crash_leader:
+  case crash_leader: {
     world_.note_fault("crash_leader");
-    strike_down(leader_or_anyone(), chance_.below(2) == 0);
+    bool in_save = chance_.below(2) == 0;
+    strike_down(leader_or_anyone(), in_save);
     return true;
+  }
   case crash_in_save:
     world_.note_fault("crash_in_save");
     strike_down(one, true);
@@ -471,10 +475,12 @@ void storm::strike_disk(fault_kind kind) {
     world_.note_fault("call_error");
     one.disk.fail_call(chance_.below(20));
     break;
-  case read_error:
+  case read_error: {
     world_.note_fault("read_error");
-    one.disk.fail_read({}, chance_.below(4), chance_.below(2) == 0);
+    bool is_lasting = chance_.below(2) == 0;
+    one.disk.fail_read({}, chance_.below(4), is_lasting);
     break;
+  }
   case full_disk:
     world_.note_fault("full_disk");
     one.disk.set_room(chance_.below(2000));

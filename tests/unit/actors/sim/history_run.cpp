@@ -54,8 +54,9 @@ private:
     case 4: {
       auto other = some_key();
       part check{verb::check_index, other, "", who.known[other], {}};
-      return transaction({check, put(key, some_value()).parts[0],
-                          put(some_key(), some_value()).parts[0]});
+      auto first = put(key, some_value()).parts[0];
+      auto value = some_value();
+      return transaction({check, first, put(some_key(), value).parts[0]});
     }
     case 5:
     case 6:
