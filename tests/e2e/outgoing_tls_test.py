@@ -53,7 +53,7 @@ def command_line(binary, home):
     certificates = Certificates(home)
     with Web(certificates) as web:
         web.body = b"true"
-        command = ["kv", "delete", f"-http-addr={web.url}",
+        command = ["kv", "put", f"-http-addr={web.url}",
                    "-tls-server-name=check.test", "key"]
         equal(run(binary, *command).code, 1)
         run(binary, *command, SSL_CERT_FILE=str(certificates.authority)).ok()

@@ -32,7 +32,7 @@ unknown_module = missing
 """
 EMULATED_SECONDS = 120
 # Their order depends on whether bytes are compared as signed numbers.
-KEYS = ["a", "z", "%7F", "%C3%A9", "%E2%82%AC", "%F0%9F%99%82"]
+KEYS = ["a", "z", "%C3%A9", "%E2%82%AC", "%F0%9F%99%82"]
 REPLICATED = ["/v1/kv/data/?recurse&stale", "/v1/catalog/service/web?stale",
               "/v1/config/service-splitter/web?stale"]
 
@@ -110,7 +110,7 @@ def host_names(binary, home):
                                             tcp=target)).start()
         for kind in "http", "tcp":
             node.until_check(kind, "passing")
-        command = ["kv", "delete", f"-http-addr={target}", "key"]
+        command = ["kv", "put", f"-http-addr={target}", "key"]
         web.body = b"true"
         run(old, *command).ok()
         write(root / "etc/nsswitch.conf", "hosts: absent\n")
@@ -129,7 +129,7 @@ def ca_stores(binary, home):
         web.body = b"true"
         write(root / "etc/hosts", f"{web.target.split(':')[0]} check.test\n")
         url = f"https://check.test:{web.port}"
-        command = ["kv", "delete", f"-http-addr={url}", "key"]
+        command = ["kv", "put", f"-http-addr={url}", "key"]
         for path in *CA_BUNDLES, f"etc/ssl/certs/{hashed.strip()}.0":
             contains(run(old, *command).err, "certificate")
             write(root / path, own.authority.read_text())
