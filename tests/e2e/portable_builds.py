@@ -232,5 +232,7 @@ def crc_instructions(binary, home):
 
 
 if __name__ == "__main__":
+    for variable in "SSL_CERT_FILE", "SSL_CERT_DIR", "OPENSSL_CONF":
+        os.environ.pop(variable, None)
     isolate_network()
     main()
