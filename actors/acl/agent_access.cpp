@@ -156,7 +156,7 @@ public:
   status operator()(const http::agent::leaf_certificate& x) const {
     // Proxies believe what a mesh gateway says about a peer's client.
     if (x.service == model::mesh_gateway_leaf)
-      return may(resource::mesh, "", access::write);
+      return require(who_, resource::mesh, access::write);
     return may(resource::service, x.service, access::write);
   }
   status operator()(const http::agent::sign_csr& x) const {
