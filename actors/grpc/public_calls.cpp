@@ -55,7 +55,8 @@ void public_calls::deliver(const grpc_output& output) {
     return;
   found->second.bytes = 0;
   is_authenticated_ = is_authenticated_ || output.is_authenticated;
-  was_used_ = was_used_ || output.message;
+  // The empty response is that of a logout, which succeeds for any secret.
+  was_used_ = was_used_ || (output.message && !output.message->empty());
   if (connection_->waiting(output.call) > grpc_watch_unread_bytes_max) {
     connection_->finish(output.call, http::grpc_code::resource_exhausted,
                         "the client does not read the stream");
