@@ -2,9 +2,12 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/grpc/ready_servers.hpp"
+#include "protocol/base/ascii.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
 #include <caf/send.hpp>
+
+#include <algorithm>
 
 namespace praetor::actors {
 namespace {
@@ -103,7 +106,12 @@ void continue_grpc_watch(grpc_api_ptr self, const grpc_key& key) {
   auto& state = self->state;
   auto& call = state.calls.at(key);
   call.is_idle_watch = true;
-  call.next_check = state.parts->services->time->now() + grpc_token_interval;
+  const auto& services = *state.parts->services;
+  // While the primary datacenter is down, every check is a request to it.
+  const bool is_unresolved =
+      services.access && services.access->must_ask(call.request.token);
+  call.next_check =
+      services.time->now() + (grpc_token_interval * (is_unresolved ? 5 : 1));
   const auto& latest = latest_grpc_message(state, call.request);
   if (std::exchange(call.sent, latest) != latest)
     caf::anon_send(key.first, at::report::value,
@@ -189,11 +197,27 @@ void request_for_grpc_call(grpc_api_ptr self, const grpc_key& key) {
                 std::bind_front(on_grpc_api_response, self, key));
 }
 
+// The primary executes all logins, and would issue a token for any name. A
+// client agent knows no other datacenters.
+bool is_unknown_login_datacenter(const http_services& services,
+                                 const std::string& name) {
+  auto matches = [&](auto& known) { return equals_ignoring_case(known, name); };
+  return !name.empty() && !services.has_no_state &&
+         !matches(services.node_context->datacenter) &&
+         std::ranges::none_of(*services.readers->source().gossip.datacenters(),
+                              matches);
+}
+
 void start_grpc_call(grpc_api_ptr self, const grpc_call& received) {
   const grpc_key key{received.session, received.id};
   auto translated = http::grpc::translate_call(
       received.path, received.metadata, received.message,
       !self->state.parts->services->has_no_state);
+  if (auto* request = std::get_if<http::grpc::translated_call>(&translated);
+      request && is_unknown_login_datacenter(*self->state.parts->services,
+                                             request->datacenter))
+    translated = http::grpc::call_result{http::grpc_code::unavailable,
+                                         "No path to datacenter"};
   if (auto* rejection = std::get_if<http::grpc::call_result>(&translated)) {
     finish_grpc_call(key, std::move(*rejection));
     return;

@@ -81,14 +81,14 @@ status decode_login(const scalar_fields& fields, translated_call& call) {
   }
   json.end_object();
   json.end_object();
-  add_parameter(call, "dc", fields.texts[dc]);
+  call.datacenter = fields.texts[dc];
   return check_scope(fields.texts[ns], fields.texts[partition]);
 }
 
 status decode_logout(const scalar_fields& fields, translated_call& call) {
   enum : std::uint8_t { token = 1, dc };
   call.token = fields.texts[token];
-  add_parameter(call, "dc", fields.texts[dc]);
+  call.datacenter = fields.texts[dc];
   if (call.token.empty())
     return bad_input("token is required");
   // It becomes a header, which a live migration sends on to Consul.
@@ -251,6 +251,7 @@ translate_call(std::string_view path,
   }
   if (auto decoded = row->decode(fields, call); !decoded)
     return failure(grpc_code::invalid_argument, decoded.failure().text);
+  add_parameter(call, "dc", call.datacenter);
   return call;
 }
 

@@ -43,8 +43,9 @@ struct translated_call {
   std::string target = {};
   std::vector<header> headers = {};
   std::string body = {};
-  bool wants_wan = false;     // WatchServers
-  std::string dns_query = {}; // in wire format
+  std::string datacenter = {}; // Login and Logout
+  bool wants_wan = false;      // WatchServers
+  std::string dns_query = {};  // in wire format
   bool is_dns_over_tcp = false;
 };
 
