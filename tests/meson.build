@@ -221,6 +221,7 @@ e2e_extended = e2e_sanitized + [
   # Third-party programs, or an earlier release.
   'check_expectations_test', 'check_tags_test',
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
+  'grpc_test',
   'gateways_test', 'model_test', 'monitoring_test', 'nomad_test',
   'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',
   # Heavy load.

@@ -9,6 +9,7 @@ import json
 import string
 import uuid
 
+from grpc_calls import make_csr
 from node import Node, equal, until
 
 ROOT = "a0000000-0000-4000-8000-00000000000a"
@@ -41,6 +42,7 @@ JWT_METHOD = {"Type": "jwt", "Config": {
 COORDINATE = {"Vec": [0.001] * 8, "Error": 1.0, "Height": 0.001}
 SETTINGS = {
     "encrypt": GOSSIP_KEY, "primary_datacenter": "dc1", "log_level": "INFO",
+    "ports": {"grpc": 8502},
     "connect": {"enabled": True, "ca_config": {"cluster_id": CLUSTER_ID}},
     "acl": {"enabled": True, "default_policy": "deny", "token_ttl": "5s",
             "enable_token_replication": True,
@@ -227,6 +229,16 @@ class Records:
         self.write("/v1/catalog/register", {
             "Node": "$host", "SkipNodeUpdate": True, "Check": {"Name": "disk"}})
         return self.name
+
+    def leaf_csr(self):
+        """A line before the PEM block names the service, as a denial does."""
+        return "guarded\n" + make_csr(
+            f"URI:spiffe://{CLUSTER_ID}.consul/ns/default/dc/"
+            f"{self.way.datacenter}/svc/guarded")
+
+    def gateway_csr(self):
+        return make_csr(f"URI:spiffe://{CLUSTER_ID}.consul/gateway/mesh/dc/"
+                        f"{self.way.datacenter}")
 
     def raft_address(self):
         return self.way.agent.get("/v1/status/leader")

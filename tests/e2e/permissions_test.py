@@ -10,6 +10,7 @@ import http.client
 import json
 import re
 
+import grpc_calls as grpc
 from node import DEADLINE, HTTP_PORT, Answer, Node, check, main, test, until
 from permission_fixtures import ROOT, Federation, Records, as_root, write
 from route_permissions import (
@@ -117,6 +118,21 @@ def fits(row, expected, response):
     return is_denial and status in (403, row.denied)
 
 
+def grpc_statuses(method, way, secret, expected):
+    """The statuses that are correct for a gRPC call."""
+    if way.name == "client" and method in grpc.SERVER_METHODS:
+        return [grpc.UNIMPLEMENTED]
+    if expected == ALLOWED or method == grpc.LOGIN:
+        return [grpc.OK]
+    if expected == DENIED:
+        return [grpc.PERMISSION_DENIED]
+    if method != grpc.LOGOUT:
+        return [grpc.UNAUTHENTICATED]
+    # A logout may be repeated, so an unknown token is not an error.
+    return ([grpc.OK, grpc.PERMISSION_DENIED] if secret
+            else [grpc.INVALID_ARGUMENT])
+
+
 class Walk:
     """Sends the requests, and collects the failures of all rows."""
 
@@ -188,8 +204,24 @@ class Walk:
                     continue
                 try:
                     self.run_row(row, way, list(tokens_of(row, way)))
+                    if row.call:
+                        self.run_call(row, way, tokens_of(row, way))
                 except AssertionError as error:
                     self.fail(row, str(error)[:150], way.name)
+
+    def run_call(self, row, way, tokens):
+        method, fields = row.call
+        if way.is_forwarded and "$dc" not in fields.values():
+            return
+        records = Records(self.federation, way)
+        for name, secret, expected in tokens:
+            records.values["secret"] = token = records.fill(secret)
+            status = grpc.status_of(way.entry, method, {
+                number: records.fill(value) if isinstance(value, str) else value
+                for number, value in fields.items()}, token)
+            if status not in grpc_statuses(method, way, token, expected):
+                self.fail(row, f"{method} is not {expected}: {status}",
+                          f"{name} at {way.name}")
 
     def run_row(self, row, way, tokens):
         if not tokens:
@@ -277,6 +309,8 @@ def _(binary):
     check(not stale, f"rows without a route: {stale}")
     missing = routes - {route_of(row, routes) for row in ROWS}
     check(not missing, f"routes without a row: {sorted(missing)}")
+    check(all(row.call for row in ROWS if "/internal/grpc/" in row.request),
+          "a row of a gRPC method has no call")
 
 
 def walk_local_tokens(walk):

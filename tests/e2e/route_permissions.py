@@ -9,6 +9,8 @@ permission_fixtures.py defines the $placeholders."""
 
 import dataclasses
 
+import grpc_calls as grpc
+from node import dns_question
 from permission_fixtures import COORDINATE, JWT_METHOD
 
 # Instead of permissions:
@@ -40,6 +42,8 @@ class Row:
     denied: int = 403
     destructive: bool = False  # so it is never sent with the permission
     own_token: str = ""  # a placeholder for the only token that is allowed
+    # The gRPC method and request fields that need the same permission.
+    call: tuple = ()
 
 
 ROWS = []
@@ -53,6 +57,22 @@ def rows(*table, **shared):
 READ_BOTH = "node:read service:read"
 TWO_SERVICES = "service:write service=other:write"
 TWO_NODES = "node:write node=other:write"
+
+# -- the public gRPC services
+
+rows(("GET /v1/internal/grpc/features", TOKEN), call=(grpc.FEATURES, {}))
+rows(("GET /v1/internal/grpc/watch-servers", TOKEN),
+     call=(grpc.WATCH_SERVERS, {}))
+rows(("GET /v1/internal/grpc/watch-roots", TOKEN), call=(grpc.WATCH_ROOTS, {}))
+rows(("GET /v1/internal/grpc/dns", VALID), call=(
+    grpc.DNS_QUERY, {1: dns_question("guarded.service.consul"), 2: grpc.UDP}))
+rows(("GET /v1/internal/grpc/bootstrap-params?node=$server_node"
+      "&proxy-id=guarded-proxy", "service:read"),
+     call=(grpc.BOOTSTRAP, {2: "$server_node", 6: "guarded-proxy"}))
+rows(("PUT /v1/internal/grpc/sign", "service:write", "$leaf_csr"),
+     call=(grpc.SIGN, {1: "$leaf_csr"}))
+rows(("PUT /v1/internal/grpc/sign", "mesh:write", "$gateway_csr"),
+     call=(grpc.SIGN, {1: "$gateway_csr"}))
 
 # -- the agent
 
@@ -430,8 +450,6 @@ rows(("POST /v1/internal/acl/authorize", VALID,
 rows(("GET /v1/acl/token/self", TOKEN),
      # The secret in the path is the permission.
      ("GET /v1/acl/info/$legacy_token", OPEN),
-     ("POST /v1/acl/login", OPEN,
-      {"AuthMethod": "guarded", "BearerToken": "$jwt"}),
      ("PUT /v1/acl/bootstrap", NEVER),
      ("GET /v1/acl/tokens", "acl:read"),
      ("GET /v1/acl/token/$token", "acl:read"),
@@ -455,7 +473,11 @@ rows(("GET /v1/acl/token/self", TOKEN),
      ("GET /v1/acl/rules/translate/$legacy_accessor", "acl:read"),
      ("GET /v1/acl/list", "acl:write"),
      scope=PRIMARY)
-rows(("POST /v1/acl/logout", NEVER), scope=PRIMARY, own_token="$login")
+rows(("POST /v1/acl/login", OPEN,
+      {"AuthMethod": "guarded", "BearerToken": "$jwt"}),
+     scope=PRIMARY, call=(grpc.LOGIN, {1: "guarded", 2: "$jwt", 6: "$dc"}))
+rows(("POST /v1/acl/logout", NEVER), scope=PRIMARY, own_token="$login",
+     call=(grpc.LOGOUT, {1: "$secret", 2: "$dc"}))
 IDENTITY = {"Description": "$name",
             "ServiceIdentities": [{"ServiceName": "guarded"}]}
 rows(("PUT /v1/acl/token", "acl:write", IDENTITY),
