@@ -202,8 +202,10 @@ e2e_extended = e2e_sanitized + [
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
   'ui_failures_test',
   'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
+  'oidc_clients_test',
   'reverse_proxy_test',
   # Several clusters.
+  'oidc_test',
   'enrollment_mistakes_test',
   'enrollment_test',
   'migration_bridge_test', 'restore_findings_test',

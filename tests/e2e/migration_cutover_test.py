@@ -11,6 +11,7 @@ from migrating import CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
 from migration_steps import (Relay, call, read, refusal, value_of, warnings_of,
                              write)
 from node import HTTP_PORT, check, contains, equal, main, test, until
+from oidc_mock import Provider
 
 APP_RULES = 'node_prefix "" { policy = "read" }'
 WITH_MESH = {"connect": {"enabled": True}}
@@ -156,6 +157,9 @@ def check_rollback(migration, session):
     # Consul releases this lock by itself, which is no direct write.
     write(consul, f"/v1/session/destroy/{session}")
     contains(refusal(migration, "rollback"), "store config entry mesh/mesh")
+    with Provider(server.home) as provider:
+        write(server, "/v1/acl/auth-method", provider.method())
+    contains(refusal(migration, "rollback"), "oidc auth method corp")
     write(consul, "/v1/kv/stray", "direct")
     until("the status names only the direct write",
           lambda: warnings_of(migration).endswith('to key "stray"'), SLOW)

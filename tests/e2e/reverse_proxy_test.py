@@ -1,43 +1,19 @@
 #!/usr/bin/env python3
 """The web UI and the command line below a path prefix, behind nginx."""
 
-import contextlib
 import json
 import pathlib
-import socket
 import subprocess
 
 from advisories import ROOT, start_with_acls
 from browser import check_console
-from builds import need
 from cluster import certificates
+from nginx_proxy import PORT, nginx
 from node import (Node, check, clean_environment, contains, equal, main, run,
                   test, until)
 from ui_pages import browser
 
 MANUAL = pathlib.Path(__file__).parents[2] / "docs/reverse-proxy.md"
-PORT = 8080
-
-
-@contextlib.contextmanager
-def nginx(home, address, config):
-    def is_listening():
-        with socket.socket() as probe:
-            return probe.connect_ex((address, PORT)) == 0
-
-    need("nginx")
-    directories = "".join(f"{kind}_temp_path {kind};" for kind in (
-        "client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-    (home / "nginx.conf").write_text(
-        "daemon off; master_process off; pid nginx.pid; events {}\n"
-        f"http {{ access_log access.log; {directories} {config} }}")
-    with subprocess.Popen(["nginx", "-p", home, "-c", "nginx.conf",
-                           "-e", "error.log"]) as process:
-        try:
-            until("nginx listens", is_listening)
-            yield process
-        finally:
-            process.kill()
 
 
 @test("the web UI works below a prefix that the agent does not know")

@@ -478,6 +478,13 @@ rows(("POST /v1/acl/login", OPEN,
      scope=PRIMARY, call=(grpc.LOGIN, {1: "guarded", 2: "$jwt", 6: "$dc"}))
 rows(("POST /v1/acl/logout", NEVER), scope=PRIMARY, own_token="$login",
      call=(grpc.LOGOUT, {1: "$secret", 2: "$dc"}))
+rows(("GET /v1/internal/ui/oidc-auth-methods", OPEN), scope=PRIMARY)
+# The auth method has another type; oidc_test.py completes these logins.
+rows(("POST /v1/acl/oidc/auth-url", OPEN,
+      {"AuthMethod": "guarded", "RedirectURI": "x"}),
+     ("POST /v1/acl/oidc/callback", OPEN,
+      {"AuthMethod": "guarded", "State": "x", "Code": "x"}),
+     scope=PRIMARY, allowed=(400,))
 IDENTITY = {"Description": "$name",
             "ServiceIdentities": [{"ServiceName": "guarded"}]}
 rows(("PUT /v1/acl/token", "acl:write", IDENTITY),

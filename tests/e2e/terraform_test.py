@@ -5,6 +5,7 @@ import json
 
 from hashicorp import install
 from node import contains, equal, HTTP_PORT, main, Node, run, test, until
+from oidc_mock import Provider
 
 TOKEN = "7c1d3e0a-1111-4222-8333-0123456789ab"
 HEADERS = {"X-Consul-Token": TOKEN}
@@ -20,6 +21,18 @@ resource "consul_key_prefix" "app" {
 }
 resource "consul_acl_token" "dns" {
   templated_policies { template_name = "builtin/dns" }
+}
+resource "consul_acl_auth_method" "corp" {
+  name          = "corp"
+  type          = "oidc"
+  max_token_ttl = "${var.weight}m"
+  config_json   = jsonencode(jsondecode(file("corp.json")))
+}
+resource "consul_acl_binding_rule" "operators" {
+  auth_method = consul_acl_auth_method.corp.name
+  selector    = "operators in list.groups"
+  bind_type   = "service"
+  bind_name   = "web"
 }
 resource "consul_prepared_query" "web" {
   name    = "web"
@@ -60,6 +73,12 @@ resource "consul_config_entry_service_splitter" "web" {
 
 @test("Terraform applies, changes and destroys resources without drift")
 def lifecycle(binary, home):
+    with Provider(home) as provider:
+        (home / "corp.json").write_text(json.dumps(provider.method()["Config"]))
+        apply_and_destroy(binary, home, provider)
+
+
+def apply_and_destroy(binary, home, provider):
     prefix = install("terraform", home)
     node = Node(binary, config={"acl": {
         "enabled": True, "default_policy": "deny",
@@ -84,6 +103,7 @@ def lifecycle(binary, home):
         contains(terraform("plan", f"-var=weight={weight}").out, "No changes")
         equal(get("config/service-splitter/web")["Splits"][0]["Weight"], weight)
     contains(json.dumps(get("kv/terraform/state?raw")), "consul_acl_token")
+    provider.sign_in(node)
     terraform("destroy", "-auto-approve")
     equal(get("config/"), [])
     equal(get("kv/?keys"), ["terraform/state"])

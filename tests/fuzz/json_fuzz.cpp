@@ -2,6 +2,7 @@
 // yield. A body that one endpoint refuses is the best test of another.
 
 #include "http/auth/jwt_check.hpp"
+#include "http/auth/oidc_provider.hpp"
 #include "http/auth/service_accounts.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
@@ -58,6 +59,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     check_round_trip(*value);
   // What other services say of a login.
   (void)http::read_key_set(body);
+  (void)http::read_oidc_settings(body);
+  (void)http::read_oidc_provider({}, {200, std::string(body)});
+  (void)http::verify_oidc_state({}, http::encode_base64url(body), "", 0);
   auto login = http::make_account_check({"https://a", "b", "c"}, "e30.e30.e30");
   if (login->begin())
     (void)login->on_answer({200, std::string(body)});
