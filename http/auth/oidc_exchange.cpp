@@ -142,13 +142,16 @@ result<check_step> oidc_exchange::on_verification(result<check_step> step) {
 }
 
 result<check_step> oidc_exchange::on_userinfo(const api_answer& response) {
+  // These describe the authentication, not the user.
+  constexpr std::array signed_claims = {"iss", "aud", "azp", "acr", "amr"};
   auto userinfo = oauth_body(response);
   bool has_userinfo = response.status == 200 && userinfo.is_object();
   if (has_userinfo) {
     if (text_of(userinfo, "sub") != text_of(claims_, "sub"))
       return id_token_error("the userinfo endpoint returned another sub claim");
     for (const auto& claim : fields_of(userinfo))
-      claims_.get_object()[claim.key()] = claim.value();
+      if (std::ranges::count(signed_claims, std::string_view(claim.key())) == 0)
+        claims_.get_object()[claim.key()] = claim.value();
   }
   auto identity = map_claims(settings_.jwt, claims_);
   if (!identity)

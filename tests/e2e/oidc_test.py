@@ -89,8 +89,9 @@ def invalid(binary, home):
         rejects(login(node, "corp", provider.codes[body["Code"]][1]), "oidc")
         provider.overrides["/userinfo"] = 200, {"sub": "u1"}
         rejects(callback(node, body), "no binding rule")
-        provider.overrides.clear()
+        provider.overrides["/userinfo"][1].update(groups=["operators"], acr="2")
         callback(node, body).ok()
+    check('"acr"' not in node.log(), "userinfo has set the acr claim")
     for verb in "GET", "POST":
         node.http(verb, f"/ui/oidc/callback?state=s&code={CODE_PREFIX}9")
     contains(node.log(), '"groups":["operators"]')
