@@ -46,7 +46,9 @@ error code_exchange_error(const api_answer& response) {
   if (is_client_rejected(response))
     return bad_input(text +
                      "; check OIDCClientID and the client's credentials");
-  if (response.status == 400 ||
+  // Anyone can submit a code that a provider or its firewall rejects.
+  if ((response.status / 100 == 4 && response.status != 404 &&
+       response.status != 405) ||
       text_of(oauth_body(response), "error") == "invalid_grant")
     return fail(errc::denied, "Permission denied: " + text);
   return fail(errc::unavailable, text);

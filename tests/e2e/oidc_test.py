@@ -124,6 +124,8 @@ def failures(binary, home):
             auth_url(node).ok()
         check(len(provider.paths) < 5, "the flood reached the provider")
         rejects(callback(node, second | {"Code": "x"}), "invalid_grant")
+        provider.overrides = {"/token": (413, {})}
+        equal(callback(node, second).status, 403)
         check("OIDC" not in doctor(), "a client's error is a finding")
         for path, status, cause in (("/token", 401, "OIDCClientID"),
                                     ("/userinfo", 502, "userinfo")):
