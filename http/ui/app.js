@@ -16,7 +16,8 @@ import { history_view } from './history.js';
 import { key } from './key.js';
 import { is_folder } from './kv.js';
 import {
-  begin_sign_in, complete_sign_in, is_callback, read_methods, sign_on, sign_out, signed_in_user,
+  begin_sign_in, complete_sign_in, forget_old_users, is_callback, read_methods, sign_on, sign_out,
+  signed_in_user,
 } from './login.js';
 import { lookup } from './lookup.js';
 import { mesh } from './mesh.js';
@@ -275,6 +276,7 @@ function settle(view) {
 
 function use_token(secret, is_remembered) {
   token.set(secret, is_remembered);
+  forget_old_users();
   say(secret ? 'The token is set.' : 'The token is removed.');
   frame.dialog = null;
   on_token_change();

@@ -20,6 +20,13 @@ export function signed_in_user() {
   return user?.secret === token.get() ? user : null;
 }
 
+// Removes the records of tokens that have been replaced.
+export function forget_old_users() {
+  for (const storage of [sessionStorage, localStorage])
+    if (JSON.parse(storage.getItem(USER_KEY))?.secret !== storage.getItem(TOKEN_KEY))
+      storage.removeItem(USER_KEY);
+}
+
 const post = async (step, dc, body) => (await ask(`/v1/acl/oidc/${step}`,
   { method: 'POST', query: { dc }, body: JSON.stringify(body), as: '' })).body;
 
@@ -66,6 +73,7 @@ export async function complete_sign_in() {
       (pending.is_remembered ? localStorage : sessionStorage)
         .setItem(USER_KEY, JSON.stringify({ name: User, secret: SecretID, dc: pending.dc }));
       token.set(SecretID, pending.is_remembered);
+      forget_old_users();
     } catch (error) {
       sign_on.problem = reason(error);
     }
@@ -74,7 +82,6 @@ export async function complete_sign_in() {
 
 // Revokes a token from a login, and returns the message for the user.
 export async function sign_out({ secret, dc }) {
-  for (const storage of [sessionStorage, localStorage]) storage.removeItem(USER_KEY);
   try {
     await ask('/v1/acl/logout', { method: 'POST', query: { dc }, as: secret });
   } catch (error) {

@@ -93,6 +93,12 @@ def use_web_ui(node, ui):
     tab.until_text("You are signed out", "body")
     equal(node.get("/v1/acl/tokens?authmethod=corp", headers=AS_ROOT), [])
     equal(tab.js("return localStorage.length + sessionStorage.length"), 0)
+    tab.click_text("Sign in")
+    choose_user(tab, "alice")
+    tab.click_text("alice@example.com", "header button")
+    tab.js("document.querySelector('dialog [name=token]').value = 'other'")
+    tab.click_text("Use token")
+    equal(tab.js("return Object.values(localStorage)"), ["other"])
 
 
 def use_command(node, home, user, exit_code):
