@@ -79,7 +79,7 @@ export function change_words({ Kind, Before, After }) {
 
 export const author = ({ By }) => !By ? 'the servers' : [
   By.User ? `user ${By.User},`
-    : By.Description ? `${By.Description},`
+    : By.Description ? `“${By.Description}”,`
       : By.AccessorID && `token ${By.AccessorID.slice(0, 8)},`,
   By.Address ? `${By.Address} at` : 'the agent', By.Node].filter(Boolean).join(' ');
 

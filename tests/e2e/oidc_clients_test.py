@@ -87,6 +87,7 @@ def use_web_ui(node, ui):
     for page in "access/tokens", "changes":
         tab.open(f"{ui}/dc1/{page}")
         tab.until_text(ALICE)
+    contains(tab.text(), "“Initial Management Token”")
     tab.keep_picture("signed-in")
     tab.click_text("alice@example.com", "header button")
     tab.click_text("Log out")
