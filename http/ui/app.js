@@ -285,7 +285,7 @@ function use_token(secret, is_remembered) {
 const on_token_change = () => has_work() ? open_again(frame.view) : start_again();
 
 function token_label() {
-  if (token.get()) return signed_in_user()?.name?.split(' (')[0] || 'Token set';
+  if (token.get()) return signed_in_user()?.name?.split(/[ @]/)[0] || 'Token set';
   return sign_on.methods.length ? 'Sign in' : 'Token';
 }
 
