@@ -27,10 +27,14 @@ caf::result<http::api_answer> begin_call(api_caller_ptr self,
   if (!same || asked.cache != http::cache_mode::refetch)
     if (auto cached = state.keys.find(asked, io::steady_now()))
       return *std::move(cached);
-  auto lease = state.waiting.acquire(asked.client);
+  // Any client can cause a code exchange, with a TLS handshake on this loop.
+  constexpr std::size_t code_exchange_cost = 8;
+  const std::size_t cost = asked.is_form ? code_exchange_cost : 1;
+  auto lease = state.waiting.acquire(asked.client, cost);
   if (!lease)
     return http::api_answer{0, "",
-                            "the limit of " + std::to_string(api_calls_max) +
+                            "the limit of " +
+                                std::to_string(api_calls_max / cost) +
                                 " pending requests to auth method providers is "
                                 "reached; retry later"};
   auto reply = self->make_response_promise<http::api_answer>();

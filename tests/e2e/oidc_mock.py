@@ -58,6 +58,7 @@ class Provider(contextlib.AbstractContextManager):
         self.server = http.server.ThreadingHTTPServer((address, 0), Handler)
         self.server.socket = tls.wrap_socket(self.server.socket,
                                              server_side=True)
+        self.server.socket.listen(64)
         self.server.provider = self
         self.url = f"https://{address}:{self.server.server_port}"
         threading.Thread(target=self.server.serve_forever, args=[0.05],

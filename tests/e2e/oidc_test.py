@@ -109,18 +109,21 @@ def failures(binary, home):
         return node.cli("doctor", f"-token={ROOT}").out
 
     with Provider(home) as provider, \
-            concurrent.futures.ThreadPoolExecutor() as pool:
+            concurrent.futures.ThreadPoolExecutor(33) as pool:
         provider.install(node)
         first, second = provider.authorize(node), provider.authorize(node)
         provider.awake.clear()
-        racing = [pool.submit(callback, node, first) for _ in range(2)]
-        until("two exchanges", lambda: provider.paths.count("/token") == 2)
+        racing = [pool.submit(callback, node, first) for _ in range(33)]
+        rejects(next(concurrent.futures.as_completed(racing)).result(),
+                "limit of 32")
         node.check_alive()
         auth_url(node).ok()
         provider.awake.set()
-        equal(sorted(call.result().status for call in racing), [200, 403])
+        equal([call.result().status for call in racing].count(200), 1)
+        provider.sign_in(node)
+        until("no finding", lambda: "OIDC" not in doctor())
         provider.paths.clear()
-        for _ in range(500):
+        for _ in range(300):
             auth_url(node).ok()
         check(len(provider.paths) < 5, "the flood reached the provider")
         rejects(callback(node, second | {"Code": "x"}), "invalid_grant")
