@@ -125,7 +125,7 @@ def architectures(binary, home):
             contains(description, commit)
             contains(description, requirement)
         check_architecture(home / machine, machine)
-    programs = list(home.glob("aarch64/**/bin/praetor"))
+    programs = {one.resolve() for one in home.glob("aarch64/**/bin/praetor")}
     equal(len(programs), 5)
     for program in programs:
         tree = program.parents[1]
