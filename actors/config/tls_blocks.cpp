@@ -112,6 +112,20 @@ void share_tls_files(agent_config& config) {
   }
 }
 
+void warn_of_disabled_verification(config_draft& draft) {
+  const auto& tls = draft.config.tls;
+  for (const auto& [block, is_requested, is_enabled] :
+       {std::tuple("internal_rpc", draft.tls.verify_incoming_rpc,
+                   tls.rpc.verify_incoming),
+        std::tuple("https", draft.tls.verify_incoming_https,
+                   tls.https.verify_incoming)})
+    if ((tls.verify_incoming || is_requested) && !is_enabled)
+      draft.config.warnings.push_back(
+          std::string("tls.") + block +
+          ".verify_incoming = false overrides the deprecated top-level "
+          "setting, so clients need no certificate. Remove one of the two.");
+}
+
 } // namespace
 
 void resolve_tls_blocks(config_draft& draft) {
@@ -132,6 +146,7 @@ void resolve_tls_blocks(config_draft& draft) {
   tls.https = resolve_tls_block(
       draft, blocks.https, tls.verify_incoming || blocks.verify_incoming_https);
   tls.grpc = resolve_tls_block(draft, blocks.grpc, false);
+  warn_of_disabled_verification(draft);
   tls.verify_server_hostname =
       blocks.rpc_verify_server_hostname.value_or(tls.verify_server_hostname);
   tls.verify_outgoing =

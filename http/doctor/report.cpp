@@ -6,6 +6,7 @@
 #include "http/doctor/federation.hpp"
 #include "http/doctor/migration.hpp"
 #include "http/doctor/service_failures.hpp"
+#include "http/doctor/upgrade.hpp"
 #include "http/json/format.hpp"
 #include "http/json/members.hpp"
 #include "http/options.hpp"
@@ -272,6 +273,8 @@ void add_leader_facts(const api_reader& api, const json::value& members,
     facts.migration = migration_findings(*report);
   facts.failures = failure_findings(
       read_if_served(api, "service health", failures_path, facts));
+  for (auto& finding : upgrade_findings(api, members))
+    facts.failures.push_back(std::move(finding));
   add_peerings(api, facts);
   facts.federation = gather_federation(api, members, [&] {
     return read(api, "federation states", "/v1/internal/federation-states",
