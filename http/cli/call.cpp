@@ -53,6 +53,26 @@ bool has_local_admin(const command& what) {
   return what.takes != connection::none;
 }
 
+// Follows the precedence of client::resolve.
+std::string token_origin(const client::overrides& flags,
+                         const client::settings& used) {
+  if (!used.admin_token.empty())
+    return "the server's token for local administration";
+  if (used.token.empty())
+    return "the agent's default token, because no token was given";
+  if (!flags.token_file.value_or("").empty())
+    return "the token from -token-file";
+  if (!flags.token.value_or("").empty())
+    return "the token from -token";
+  const auto env = client::process_environment();
+  const bool has_file =
+      !flags.token_file &&
+      !client::look_up(env, "HTTP_TOKEN_FILE").value_or("").empty();
+  const std::string name = has_file ? "HTTP_TOKEN_FILE" : "HTTP_TOKEN";
+  const bool is_own = env("PRAETOR_" + name) == client::look_up(env, name);
+  return (is_own ? "the token from PRAETOR_" : "the token from CONSUL_") + name;
+}
+
 } // namespace
 
 call::call(const command& what, std::vector<std::string> words, bool help,
@@ -178,7 +198,12 @@ client::client* call::connect(const char* problem) {
 }
 
 int call::refuse(const std::string& text) {
-  to.err << text << '\n' << std::flush;
+  to.err << text << '\n';
+  // Scripts that were written for Consul may compare the whole message.
+  if (client_ && self.command != "consul" && text.find("403 (") != text.npos &&
+      text.ends_with("ACL not found)"))
+    to.err << "The request used " << token_origin(how, client_->how()) << ".\n";
+  to.err << std::flush;
   return 1;
 }
 

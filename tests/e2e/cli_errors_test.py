@@ -1,0 +1,30 @@
+#!/usr/bin/env python3
+"""A failed command gives the cause in terms that its user can act on."""
+
+from node import Node, check, contains, main, run, test
+
+UNKNOWN = "0b0b0b0b-1111-4222-8333-444444444444"
+
+
+@test("ACL not found names the origin of the token, and not its secret")
+def origins(binary, home):
+    node = Node(binary, config={"acl": {
+        "enabled": True, "tokens": {"default": UNKNOWN}}}).start()
+    file = home / "token"
+    file.write_text(UNKNOWN)
+    consul = {"CONSUL_HTTP_TOKEN": UNKNOWN}
+    for flags, variables, origin in (
+            ([], {}, "the agent's default token"),
+            ([], consul, "from CONSUL_HTTP_TOKEN."),
+            ([], {**consul, "PRAETOR_HTTP_TOKEN_FILE": str(file)},
+             "from PRAETOR_HTTP_TOKEN_FILE."),
+            ([f"-token={UNKNOWN}"], consul, "from -token."),
+            ([f"-token-file={file}"], consul, "from -token-file.")):
+        printed = run(binary, "kv", "get", f"-http-addr={node.address}:8500",
+                      *flags, "key", **variables).err
+        contains(printed, origin)
+        check(UNKNOWN not in printed, printed)
+
+
+if __name__ == "__main__":
+    main()
