@@ -26,5 +26,11 @@ def origins(binary, home):
         check(UNKNOWN not in printed, printed)
 
 
+@test("kv restore begins its error with the server's explanation")
+def refused_restore(binary):
+    contains(Node(binary).start().cli("kv", "restore", "-at=9999", "a").err,
+             "Did not restore a: index 9999 is greater")
+
+
 if __name__ == "__main__":
     main()

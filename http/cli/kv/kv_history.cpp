@@ -21,6 +21,18 @@ constexpr const char* no_answer = "Error querying Consul agent: ";
 constexpr const char* no_versions =
     "this agent's version does not support key history; upgrade the agent";
 
+/// The server's explanation, or nothing if the status is another kind of error.
+std::string restore_refusal(const client::response& response) {
+  const auto status = response.status;
+  if (status != 400 && status != 409 && status != 410 && status != 413)
+    return {};
+  constexpr std::string_view forwarded = "rpc error making call: ";
+  std::string_view text = response.body;
+  while (text.starts_with(forwarded))
+    text.remove_prefix(forwarded.size());
+  return printable(text) + " (status " + std::to_string(status) + ")";
+}
+
 // -- kv diff ------------------------------------------------------------------
 
 constexpr int is_equal = 0;
@@ -273,6 +285,8 @@ int kv_restore(call& c) {
     return c.refuse("Error! Did not restore " + printable(key) + ": " + why);
   };
   auto got = api->call(options.request(*api, key));
+  if (auto reason = got ? restore_refusal(*got) : ""; !reason.empty())
+    return failed(reason);
   if (got && got->status == 404)
     return failed(no_versions);
   auto done = client::json_body(got);
