@@ -108,7 +108,8 @@ constexpr documented_variable documented_variables[] = {
     {"`OTEL_SDK_DISABLED`, `OTEL_TRACES_EXPORTER`",
      "The values `true` and `none`, respectively, disable tracing."},
     {"`HTTP_PROXY`, `HTTPS_PROXY`, `NO_PROXY`",
-     "Proxy for the agent's outgoing HTTP requests, such as HTTP checks. The "
+     "Proxy for the agent's outgoing HTTP requests, such as those of auth "
+     "methods. Health checks and watch handlers do not use it. The "
      "lowercase names also work."},
     {"`SSL_CERT_FILE`, `SSL_CERT_DIR`",
      "Location of the system's CA certificates, for outgoing TLS connections "

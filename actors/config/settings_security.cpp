@@ -140,8 +140,8 @@ constexpr setting security_table[] = {
 
     FIXED("autopilot.cleanup_dead_servers",
           config.autopilot.cleanup_dead_servers,
-          "Removes a failed server from the Raft configuration when a new "
-          "server replaces it."),
+          "Removes a failed server from the Raft configuration after about "
+          "ten seconds, if the remaining servers are a majority."),
     FIXED("autopilot.last_contact_threshold",
           config.autopilot.last_contact_threshold,
           "Maximum time without contact with the leader before a server is "
