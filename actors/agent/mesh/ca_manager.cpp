@@ -48,7 +48,7 @@ void ca_manager::configure(const http::agent::set_authority& request,
       !context.published->gossip.allows(gossip::feature_id::current_api))
     return done(fail(errc::unavailable,
                      "the Vault CA provider requires all servers to be "
-                     "upgraded; see 'praetor operator features'"));
+                     "upgraded for 24 hours; see 'praetor operator features'"));
   auto snapshot = context.published->state.newest();
   auto old_ca = storage::mesh_of(*snapshot).authority();
   auto cluster_id =

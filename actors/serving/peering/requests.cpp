@@ -25,8 +25,8 @@ status check_peering_change(const serving_parts& with,
                      "because peering uses certificates of the Connect CA");
   if (!with.readers->source().gossip.allows(gossip::feature_id::current_api))
     return fail(errc::unavailable,
-                "cluster peering is not available until all servers are "
-                "upgraded (see 'praetor operator features')");
+                "cluster peering is not available until 24 hours after "
+                "all servers are upgraded (see 'praetor operator features')");
   return {};
 }
 
