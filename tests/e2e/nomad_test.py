@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A real Nomad registers services, renders templates and runs an ingress
 gateway, against an agent whose only gRPC port uses TLS. It also runs services
-with transparent proxies."""
+with transparent proxies. Its settings and ACLs are those of docs/nomad.md."""
 
 import contextlib
 import os
@@ -10,7 +10,10 @@ import subprocess
 
 import hashicorp
 from builds import SOURCES
-from node import Node, Skipped, clean_environment, main, run, test, until
+from guarded_mesh import ManagedNode
+from integration_page import DEFAULT_DENY, IntegrationPage
+from jwt_issuer import ROOT
+from node import Skipped, clean_environment, main, run, test, until
 from pods import APP_UID, BRIDGE_ADDRESS, create_bridge
 from proxies import Service, Sidecar, answers, envoy, intend, register
 
@@ -40,13 +43,6 @@ client {
   }
 }
 plugin "raw_exec" { config { enabled = true } }
-consul {
-  address = "%(address)s:8501"
-  ssl = true
-  ca_file = "%(home)s/consul-agent-ca.pem"
-  grpc_address = "%(address)s:8503"
-  grpc_ca_file = "%(home)s/consul-agent-ca.pem"
-}
 """
 
 JOB = """
@@ -58,6 +54,7 @@ job "shop" {
         command = "/bin/sleep"
         args = ["3600"]
       }
+      consul {}
       template {
         destination = "local/color"
         change_mode = "noop"
@@ -171,17 +168,26 @@ def nomad_agent(node, home, job_file=JOB, interface="lo"):
     nomad = hashicorp.install("nomad", home) / "bin/nomad"
     values = {"home": home, "address": node.address, "envoy": envoy(),
               "interface": interface, "uid": APP_UID}
-    (home / "agent.hcl").write_text(AGENT % values)
+    (home / "nomad.d").mkdir()
+    (home / "nomad.d/agent.hcl").write_text(AGENT % values)
+    page = IntegrationPage("nomad.md", node)
+    for name in "nomad.hcl", "tls.hcl":
+        (home / "nomad.d" / name).write_text(
+            page.file(name).replace("/etc/nomad.d", str(home)))
     (home / "job.hcl").write_text(job_file % values)
     (home / "consul").symlink_to(node.binary)  # for `consul connect envoy`
     variables = {"CHECKPOINT_DISABLE": "1", "HOME": str(home),
                  "TMPDIR": str(home), "PATH": f"{home}:{os.environ['PATH']}",
                  "NOMAD_ADDR": f"http://{node.address}:4646"}
     with open(home / "nomad.log", "wb") as log, subprocess.Popen(
-            [*ISOLATED, nomad, "agent", f"-config={home}/agent.hcl"],
+            [*ISOLATED, nomad, "agent", f"-config={home}/nomad.d"],
             stdout=log, stderr=log,
             env=clean_environment(**variables)) as process:
         try:
+            wait_for_nomad(node)
+            run(nomad, *page.command("nomad setup consul"), seconds=PATIENCE,
+                CONSUL_HTTP_ADDR=f"{node.address}:8500", CONSUL_HTTP_TOKEN=ROOT,
+                **variables).ok()
             yield lambda *words: run(nomad, *words, seconds=PATIENCE,
                                      **variables).ok()
         except AssertionError:
@@ -199,17 +205,20 @@ def wait_for(what, condition):
 
 def start_tls_agent(binary, home, address=None, **config):
     ca_file = f"{home}/consul-agent-ca.pem"
-    node = Node(binary, config={
+    node = ManagedNode(binary, config={
         "ca_file": ca_file, "cert_file": f"{home}/dc1-server-consul-0.pem",
         "key_file": f"{home}/dc1-server-consul-0-key.pem",
         "ports": {"https": 8501, "grpc": -1, "grpc_tls": 8503},
-        "check_update_interval": "0s", **config})
+        "check_update_interval": "0s", **DEFAULT_DENY, **config})
     node.address = address or node.address
     with contextlib.chdir(home):
         run(binary, "tls", "ca", "create").ok()
         run(binary, "tls", "cert", "create", "-server",
             f"-additional-ipaddress={node.address}").ok()
-    return node.start(), ca_file
+    node.start()
+    wait_for("the management token",
+             lambda: node.http("GET", "/v1/acl/token/self").status == 200)
+    return node, ca_file
 
 
 def wait_for_nomad(node):
@@ -224,14 +233,14 @@ def job(binary, home):
     node, ca_file = start_tls_agent(binary, home)
     node.put("/v1/kv/color", "blue")
     register(node, "db", 8080, 21000)
+    intend(node, "ingress", "db", "allow")
 
     def check_outputs():
         return [check["Output"]
                 for check in node.get("/v1/health/checks/worker")]
 
     with nomad_agent(node, home) as nomad, Service(node, "db", 8080), \
-            Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}"):
-        wait_for_nomad(node)
+            Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}", token=ROOT):
         nomad("job", "run", "-detach", home / "job.hcl")
         wait_for("the template", lambda: check_outputs() == ["blue"])
         node.put("/v1/kv/color", "green")
@@ -256,8 +265,7 @@ def transparent_proxy(binary, home):
     intend(node, "web", "db", "allow")
     with nomad_agent(node, home, TRANSPARENT_JOB, "pods") as nomad, \
             Service(node, "db", 8080) as db, \
-            Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}"):
-        wait_for_nomad(node)
+            Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}", token=ROOT):
         nomad("job", "run", "-detach", home / "job.hcl")
         wait_for("a request to a virtual IP", lambda: any(
             headers["Host"].startswith("240.") for headers in db.seen))

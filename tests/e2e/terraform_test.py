@@ -3,22 +3,13 @@
 
 import json
 
+from guarded_mesh import ManagedNode
 from hashicorp import install
-from node import contains, equal, HTTP_PORT, main, Node, run, test, until
+from integration_page import DEFAULT_DENY, IntegrationPage
+from node import contains, equal, HTTP_PORT, main, run, test
 from oidc_mock import Provider
 
-TOKEN = "7c1d3e0a-1111-4222-8333-0123456789ab"
-HEADERS = {"X-Consul-Token": TOKEN}
-MODULE = """
-terraform {
-  backend "consul" { path = "terraform/state" }
-}
-variable "weight" { default = 10 }
-
-resource "consul_key_prefix" "app" {
-  path_prefix = "app/"
-  subkeys     = { weight = var.weight }
-}
+MORE_RESOURCES = """
 resource "consul_acl_token" "dns" {
   templated_policies { template_name = "builtin/dns" }
 }
@@ -80,24 +71,27 @@ def lifecycle(binary, home):
 
 def apply_and_destroy(binary, home, provider):
     prefix = install("terraform", home)
-    node = Node(binary, config={"acl": {
-        "enabled": True, "default_policy": "deny",
-        "tokens": {"initial_management": TOKEN, "agent": TOKEN}}}).start()
-    until("the node in the catalog", lambda: "serfHealth" in node.http(
-        "GET", "/v1/health/state/passing", headers=HEADERS).text)
-    (home / "main.tf").write_text(MODULE)
+    node = ManagedNode(binary, config=DEFAULT_DENY).start()
+    page = IntegrationPage("terraform.md", node)
+    (home / "main.tf").write_text(page.file("main.tf"))
 
     def terraform(*args):
         return run(prefix / "bin/terraform", f"-chdir={home}", *args,
                    seconds=300, HOME=str(home), CHECKPOINT_DISABLE="1",
                    AWS_EC2_METADATA_DISABLED="true", TF_INPUT="0",
                    CONSUL_HTTP_ADDR=f"{node.address}:{HTTP_PORT}",
-                   CONSUL_HTTP_TOKEN=TOKEN).ok()
+                   CONSUL_HTTP_TOKEN=page.token).ok()
 
     def get(path):
-        return node.get(f"/v1/{path}", headers=HEADERS)
+        return node.get(f"/v1/{path}")
 
     terraform("init", f"-plugin-dir={prefix / 'plugins'}")
+    terraform("apply", "-auto-approve")
+    equal(get("kv/app/weight?raw"), 10)
+    policy = get("acl/policy/name/terraform")
+    policy["Rules"] += page.file("more-rules.hcl")
+    node.put(f"/v1/acl/policy/{policy['ID']}", policy)
+    (home / "more.tf").write_text(MORE_RESOURCES)
     for weight in 10, 20:
         terraform("apply", "-auto-approve", f"-var=weight={weight}")
         contains(terraform("plan", f"-var=weight={weight}").out, "No changes")

@@ -36,7 +36,7 @@ def vault_program():
 
 
 class Vault(contextlib.AbstractContextManager):
-    """A development server, unless it gets a configuration."""
+    """A development server, unless it gets a configuration in HCL."""
 
     def __init__(self, home, config=None, tls=False):
         self.address, self.token = random_address(), "root"
@@ -50,8 +50,9 @@ class Vault(contextlib.AbstractContextManager):
         if config:
             (home / "vault.json").write_text(json.dumps({
                 "listener": {"tcp": {"address": self.host, "tls_disable": 1}},
-                "api_addr": self.url, "disable_mlock": True, **config}))
-            flags = [f"-config={home}/vault.json"]
+                "api_addr": self.url, "disable_mlock": True}))
+            (home / "vault.hcl").write_text(config)
+            flags = [f"-config={home}/vault.json", f"-config={home}/vault.hcl"]
         self.ready_path = "sys/seal-status" if config else "sys/mounts/secret"
         self.process = subprocess.Popen(
             [vault_program(), "server", *flags], stdout=subprocess.DEVNULL,

@@ -6,6 +6,8 @@ import itertools
 import signal
 
 from cluster import Cluster, certificates
+from guarded_mesh import ManagedNode
+from integration_page import DEFAULT_DENY, IntegrationPage
 from migrating import Migration
 from node import (Node, check, contains, equal,
                   has_current_api, main, run, test, until)
@@ -270,12 +272,11 @@ def mixed_releases(binary, home, released):
       extended=True)
 def storage(binary, home):
     vault_program()
-    node = Node(binary).start()
-    consul = {"consul": {"address": f"{node.address}:8500"}}
+    node = ManagedNode(binary, config=DEFAULT_DENY).start()
+    config = IntegrationPage("vault-storage.md", node).file("vault.hcl")
     keys = None
     for is_restart in (False, True):
-        with Vault(home, {"storage": consul,
-                          "service_registration": consul}) as vault:
+        with Vault(home, config) as vault:
             keys = keys or vault.call("sys/init", secret_shares=1,
                                       secret_threshold=1)
             vault.token = keys["root_token"]
