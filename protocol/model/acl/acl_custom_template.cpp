@@ -12,6 +12,7 @@ namespace praetor::model {
 namespace {
 
 constexpr std::size_t variable_name_bytes_max = 64;
+constexpr std::string_view template_value_marks = "-_.@";
 
 bool is_template_alphanumeric(char c) {
   return is_letter(c) || is_digit(c);
@@ -20,7 +21,8 @@ bool is_template_alphanumeric(char c) {
 bool is_template_value(const std::string& value) {
   return !value.empty() && value.size() <= template_value_bytes_max &&
          is_template_alphanumeric(value.front()) &&
-         is_template_alphanumeric(value.back()) && consists_of(value, "-_.@") &&
+         is_template_alphanumeric(value.back()) &&
+         consists_of(value, template_value_marks) &&
          value.find("..") == std::string::npos;
 }
 
@@ -50,6 +52,14 @@ std::string comparable_rule_name(resource what, const std::string& name) {
   return ignores_case(what) ? lower_case(name) : name;
 }
 
+bool matches_reserved(std::string_view value, std::string_view reserved) {
+  if (reserved.starts_with('*'))
+    return value.ends_with(reserved.substr(1));
+  if (reserved.ends_with('*'))
+    return value.starts_with(reserved.substr(0, reserved.size() - 1));
+  return value == reserved;
+}
+
 error template_limit_exceeded(std::size_t limit, const char* unit) {
   return bad_input("the template exceeds the limit of " +
                    std::to_string(limit) + " " + unit);
@@ -73,6 +83,10 @@ result<custom_template> custom_template::parse(std::string_view text) {
     return template_limit_exceeded(template_rules_max, "rules");
   if (parsed.variables_.size() > template_variables_max)
     return template_limit_exceeded(template_variables_max, "variables");
+  for (const auto& own : parsed.rules_)
+    for (const auto& other : parsed.rules_)
+      if (own.what == other.what && own.level != access::deny)
+        parsed.reserve_values(own, other);
   return parsed;
 }
 
@@ -117,6 +131,40 @@ status custom_template::constrain_variables(const rule& added) {
   return {};
 }
 
+// A value must not supply the text by which another rule differs. Beside
+// "{{.Name}}-db", the rule "{{.Name}}" would give "web-db" the database of
+// "web".
+void custom_template::reserve_values(const rule& own, const rule& other) {
+  const auto last = std::min(own.parts.size(), other.parts.size()) - 1;
+  std::size_t i = 0;
+  while (i < last && own.parts[i] == other.parts[i])
+    i += 2;
+  const std::string_view text = own.parts[i];
+  const std::string_view other_text = other.parts[i];
+  auto reserve = [&](std::size_t variable, const char* before,
+                     std::string_view word, const char* after) {
+    if (!word.empty() && consists_of(word, template_value_marks))
+      variables_[own.parts[variable]].reserved.insert(
+          before + comparable_rule_name(own.what, std::string(word)) + after);
+  };
+  // The part of `whole` before the first character of `next`, if it has one.
+  auto until = [](std::string_view whole, std::string_view next) {
+    auto end = whole.find_first_of(next.substr(0, 1));
+    return whole.substr(0, end == std::string_view::npos ? 0 : end);
+  };
+  if (i < last && other_text.starts_with(text)) {
+    auto extra = other_text.substr(text.size());
+    reserve(i + 1, "", extra, "*");
+    reserve(i + 1, "", until(extra, own.parts[i + 2]), "");
+  }
+  if (i == 0)
+    return;
+  reserve(i - 1, "*", until(other_text, text), "");
+  if (other_text.ends_with(text))
+    reserve(i - 1, "*", other_text.substr(0, other_text.size() - text.size()),
+            "");
+}
+
 std::vector<std::string> custom_template::variables() const {
   std::vector<std::string> names;
   names.reserve(variables_.size());
@@ -147,6 +195,11 @@ status custom_template::check(const variable_map& values) const {
         at != std::string::npos)
       return invalid(std::string("cannot contain '") + value[at] +
                      "', which follows it in a rule");
+    for (const auto& reserved : required.reserved)
+      if (matches_reserved(value, reserved))
+        return invalid(
+            "cannot be " + model::quoted(reserved) +
+            ", because another rule gives such names to other values");
   }
   return {};
 }

@@ -6,6 +6,8 @@
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/authorizer.hpp"
 
+#include <set>
+
 namespace praetor::model {
 
 inline constexpr std::size_t template_bytes_max = std::size_t{32} << 10;
@@ -43,10 +45,12 @@ private:
   struct constraint {
     std::string separators; // characters that end the value in some rule
     bool is_lower_case = false;
+    std::set<std::string> reserved; // "archive", "db-*" or "*-db"
   };
 
   status add(const acl_rules& parsed, resource what, rule_kind kind);
   status constrain_variables(const rule& added);
+  void reserve_values(const rule& own, const rule& other);
   rule restricted(std::size_t position,
                   const std::vector<std::string>& names) const;
 
