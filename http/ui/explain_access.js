@@ -45,4 +45,4 @@ export const access_test = view => h('section', { key: 'question' },
     row(choice('Access', ['read', 'write', 'list']), choice('Resource', RESOURCES),
       h('input', { name: 'Segment', class: 'find', 'aria-label': 'Name', placeholder: 'Name' }),
       h('button', { type: 'submit' }, 'Test'))),
-  h('div', { role: 'status' }, view.decision && describe(view.decision)));
+  h('div', { role: 'status', class: 'rules' }, view.decision && describe(view.decision)));

@@ -123,7 +123,7 @@ const template_preview = (view, id) => h('section', { key: 'preview' },
   form(of => preview(view, id, of),
     variables_of(view.data).map(name => field(`Value of ${name}`, { name, class: 'short' })),
     row(h('button', { type: 'submit' }, 'Preview'))),
-  view.preview && h('pre', { role: 'status' }, view.preview));
+  view.preview && h('pre', { role: 'status', class: 'rules' }, view.preview));
 
 // -- the form
 
@@ -188,7 +188,7 @@ export function draw_record(view, kind, id) {
     && h('a', { class: 'button', href: record_url(kind, '', { new: '', copy: id }) }, 'Clone');
   if (kind.at === 'templates' && id.startsWith('builtin/'))
     return [heading(view, shown(title)), h('p', null, base.Description),
-      h('pre', null, base.Template.trim()), row(clone), template_preview(view, id)];
+      h('pre', { class: 'rules' }, base.Template.trim()), row(clone), template_preview(view, id)];
   const source = kind.fields ? base : { text: write_json(base, '  ') };
   return [heading(view, shown(title)),
     id && kind.at === 'tokens' && token_facts(view, base),

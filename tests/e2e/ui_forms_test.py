@@ -3,7 +3,7 @@
 
 from browser import CONTROL, check_console
 from node import Node, check, contains, equal, main, test, text64, until
-from ui_pages import in_transactions, look_at, register, see, select
+from ui_pages import in_transactions, look_at, register, see, see_with, select
 
 ROOT = {"headers": {"X-Consul-Token": "root"}}
 VALID = "No syntax errors"
@@ -126,6 +126,34 @@ def tags(binary):
     select(tab, "tag", names[4])
     tab.until_text(names[4], "tr.details")
     equal(tab.count(".expander"), 1, "instances with the tag")
+
+
+@test("a template is written, previewed, linked to a token and explained")
+def policy_templates(binary):
+    node = Node(binary, config={"acl": {
+        "enabled": True, "default_policy": "deny",
+        "tokens": {"master": "root"}}}).start()
+    tab = see_with("root", node, "dc1/access/templates", "builtin/dns")
+    look_at(tab, "templates")
+    tab.click_text("New policy template …")
+    tab.fill("[name=TemplateName]", "app")
+    tab.click_text("Create")
+    tab.until_text("Preview the saved rules")
+    tab.fill("input[name=name]", "web")
+    tab.click_text("Preview")
+    tab.until_text('key_prefix "apps/web/"')
+    look_at(tab, "template")
+    see(node, "dc1/access/templates/builtin/node", 'node "{{.Name}}"')
+    see(node, "dc1/access/tokens?new", "global-management")
+    tab.click_text("Add a templated policy")
+    select(tab, "TemplateName", "app")
+    tab.fill("[name='TemplateVariables.name']", "web")
+    tab.click_text("Create")
+    tab.until_text("app: web")
+    tab.fill("[name=Segment]", "apps/web/a")
+    tab.click_text("Test")
+    tab.until_text("from templated policy app (name=web)")
+    look_at(tab, "explained")
 
 
 main()
