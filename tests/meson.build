@@ -206,6 +206,7 @@ e2e_extended = e2e_sanitized + [
   'reverse_proxy_test',
   # Several clusters.
   'oidc_test',
+  'acl_custom_templates_test',
   'enrollment_mistakes_test',
   'enrollment_test',
   'migration_bridge_test', 'restore_findings_test',

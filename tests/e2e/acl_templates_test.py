@@ -3,12 +3,11 @@
 
 import json
 
+from acl_setup import ACL, create, create_method, server
 from cluster import Cluster
 from jwt_issuer import AS_ROOT, ROOT, Issuer, login, start_with_acls
 from node import Node, check, contains, equal, main, test, until
 
-ACL = {"enabled": True, "default_policy": "deny", "down_policy": "deny",
-       "tokens": {"initial_management": ROOT, "agent": ROOT}}
 READ_CATALOG = {"node:db:read", "service:db:read"}
 NOMAD = READ_CATALOG | {"agent:db:read", "service:web:write",
                         "service:web-sidecar-proxy:write", "service:db:write"}
@@ -31,10 +30,6 @@ def link(template, **fields):
     return {"TemplateName": f"builtin/{name}", **fields}
 
 
-def create(node, kind, **fields):
-    return node.put(f"/v1/acl/{kind}", fields, headers=AS_ROOT).json()
-
-
 def permissions(node, token):
     keys = ("Resource", "Segment", "Access")
     answers = node.http(
@@ -43,22 +38,6 @@ def permissions(node, token):
         {"X-Consul-Token": token["SecretID"]}).ok().json()
     return {name for name, answer in zip(PERMISSIONS, answers, strict=True)
             if answer["Allow"]}
-
-
-def create_method(node, issuer):
-    create(node, "auth-method", Name="jobs", Type="jwt", MaxTokenTTL="720h",
-           Config={"JWTValidationPubKeys": [issuer.public_pem()],
-                   "JWTSupportedAlgs": ["EdDSA"], "BoundAudiences": ["shop"],
-                   "ClaimMappings": {"sub": "job"}})
-    return {"AuthMethod": "jobs", "BindType": "templated-policy",
-            "BindName": "builtin/service", "BindVars": {"Name": "${value.job}"}}
-
-
-def server(binary, home, datacenter, *flags, **acl):
-    return start_with_acls(
-        binary, "-server", "-bootstrap-expect=1", f"-datacenter={datacenter}",
-        *flags, settings={"primary_datacenter": "dc1", "acl": ACL | acl},
-        data_dir=home / datacenter)
 
 
 @test("each template grants its rules on a follower and a client agent")

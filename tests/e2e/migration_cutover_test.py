@@ -142,6 +142,10 @@ def check_rollback(migration, session):
     write(server, "/v1/kv/lease?ttl=1h", "held")
     secret = write(server, "/v1/acl/token",
                    {"Policies": [{"Name": "app"}]})["SecretID"]
+    write(server, "/v1/acl/templated-policy/name/own", {
+        "Template": APP_RULES + ' key "{{.Name}}" { policy = "read" }'})
+    templated = write(server, "/v1/acl/token", {"TemplatedPolicies": [
+        {"TemplateName": "own", "TemplateVariables": {"Name": "a"}}]})
     # Consul rejects the gateway until it has the protocol of the service.
     for entry in ({**HTTP_DEFAULTS, "Name": "new"},
                   {"Kind": "service-splitter", "Name": "new",
@@ -160,6 +164,7 @@ def check_rollback(migration, session):
     with Provider(server.home) as provider:
         write(server, "/v1/acl/auth-method", provider.method())
     contains(refusal(migration, "rollback"), "oidc auth method corp")
+    contains(refusal(migration, "rollback"), "policy template own")
     write(consul, "/v1/kv/stray", "direct")
     until("the status names only the direct write",
           lambda: warnings_of(migration).endswith('to key "stray"'), SLOW)
@@ -172,6 +177,7 @@ def check_rollback(migration, session):
     equal((after.json(), after.index), (before.json(), before.index))
     equal([value_of(consul, "lease"), value_of(consul, "stray")], ["held", ""])
     check(sees_nodes(consul, secret), "the new token did not go back")
+    check(sees_nodes(consul, templated["SecretID"]), "the link has no policy")
     equal(len(read(consul, "/v1/acl/auth-methods")), 2)
     equal(len(read(consul, "/v1/connect/intentions")), 2)
     check(read(consul, "/v1/config/ingress-gateway/edge"), "no gateway")

@@ -329,6 +329,10 @@ class Records:
     def policy_name(self):
         return self["policy"] and self.name
 
+    def policy_template(self):
+        return self.write("/v1/acl/templated-policy",
+                          {"TemplateName": "$name"})["TemplateName"]
+
     def role(self):
         return self.write("/v1/acl/role", {"Name": "$name"})["ID"]
 

@@ -25,6 +25,13 @@ resource "consul_acl_binding_rule" "operators" {
   bind_type   = "service"
   bind_name   = "web"
 }
+resource "consul_acl_token" "app" {
+  description = "weight ${var.weight}"
+  templated_policies {
+    template_name = "app"
+    template_variables { name = "web" }
+  }
+}
 resource "consul_prepared_query" "web" {
   name    = "web"
   service = "web"
@@ -74,6 +81,8 @@ def apply_and_destroy(binary, home, provider):
     node = ManagedNode(binary, config=DEFAULT_DENY).start()
     page = IntegrationPage("terraform.md", node)
     (home / "main.tf").write_text(page.file("main.tf"))
+    node.put("/v1/acl/templated-policy/name/app",
+             {"Template": 'key "{{.Name}}" { policy = "read" }'})
 
     def terraform(*args):
         return run(prefix / "bin/terraform", f"-chdir={home}", *args,

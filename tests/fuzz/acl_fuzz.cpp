@@ -4,6 +4,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_custom_template.hpp"
 #include "protocol/model/acl/acl_fields.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
@@ -21,6 +22,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     PRAETOR_ASSERT(!who.allows_tree("a") ||
                    who.allows(resource::key, "ab", access::write));
   }
+  if (auto source = custom_template::parse(text))
+    if (auto rules = source->render({{"name", "a"}, {"env", "b.c"}}))
+      PRAETOR_ASSERT(parse_acl_rules(write_acl_rules(*rules)));
+  (void)unpacked_variables(text);
   auto old = parse_acl_rules(text, rule_syntax::legacy);
   auto current = translate_acl_rules(text);
   if (old && current)

@@ -50,12 +50,10 @@ TEST_CASE("a template's value cannot override a stricter rule") {
         rule("service", "vault2", "deny") + reserved);
   auto all = rule("key_prefix", "apps/", "deny");
   CHECK(rendered(all + own, "web") == all + rule("key_prefix", "apps/web/"));
-  CHECK(
-      rendered(
-          rule("service", "db") +
-              R"(service "{{.Name}}" { policy = "write" intentions = "write" })",
-          "db") ==
-      "service \"db\" { policy = \"write\" intentions = \"read\" }\n");
+  const char* writer =
+      R"(service "{{.Name}}" { policy = "write" intentions = "write" })";
+  CHECK(rendered(rule("service", "db") + writer, "db") ==
+        "service \"db\" { policy = \"write\" intentions = \"read\" }\n");
 }
 
 TEST_CASE("a template's value cannot imitate the text of another rule") {
