@@ -312,8 +312,9 @@ constexpr auto acl_rows = std::to_array({
     acl_row("/v1/acl/bootstrap", acl_bootstrap,
             preset::acl_api.with(body_class::credentials), "PUT",
             "Bootstrap the ACL system"),
-    acl_row("/v1/acl/policies", acl_policies, preset::acl_api, "GET",
-            "List policies", "array"),
+    route(
+        "/v1/acl/policies", acl_policies, preset::acl_api,
+        {{"GET", "List policies", "array", "+read,templates", "", "401,404"}}),
     acl_row("/v1/acl/policy", acl_policy, preset::acl_api, "PUT",
             "Create a policy"),
     acl_row("/v1/acl/policy/{name}", acl_policy, preset::acl_api,

@@ -147,6 +147,8 @@ constexpr parameter parameters[] = {
     {"stale", "flag", "Allow any server to respond, possibly with stale data"},
     {"status", "integer", "The HTTP status with which the operation ended"},
     {"tag", "string", "Return only results with this tag"},
+    {"templates", "flag",
+     "Include custom templates, as policies named template:NAME"},
     {"ttl", "string",
      "Delete the key after this duration (such as 30s) unless it is written or "
      "renewed"},
