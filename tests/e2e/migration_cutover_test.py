@@ -163,6 +163,10 @@ def check_rollback(migration, session):
     contains(refusal(migration, "rollback"), "store config entry mesh/mesh")
     with Provider(server.home) as provider:
         write(server, "/v1/acl/auth-method", provider.method())
+        write(server, "/v1/acl/binding-rule", {
+            "AuthMethod": "corp", "BindType": "templated-policy",
+            "BindName": "own", "BindVars": {"Name": "b"}})
+        provider.sign_in(server)
     contains(refusal(migration, "rollback"), "oidc auth method corp")
     contains(refusal(migration, "rollback"), "policy template own")
     write(consul, "/v1/kv/stray", "direct")
