@@ -69,10 +69,15 @@ def old_system(binary, home):
                         "sh", "-ec", ";".join(steps), root)
 
 
-def emulated(binary, home, page_bytes=4096):
+def emulated(binary, home, page_bytes=None):
     tree = build_tree(binary, "aarch64")
-    return script(home / f"arm64-{page_bytes}", "env",
-                  f"QEMU_PAGESIZE={page_bytes}", tree / "run",
+    runner = [tree / "run"]
+    if page_bytes:
+        # With large pages, QEMU 7.2 crashes any program that loads the libdl of
+        # glibc 2.28, so these servers use the cross compiler's glibc.
+        runner = ["qemu-aarch64", "-cpu", "neoverse-n1", "-p", page_bytes,
+                  "-L", "/usr/aarch64-linux-gnu"]
+    return script(home / f"arm64-{page_bytes}", *runner,
                   tree / "dist/bin/praetor")
 
 
