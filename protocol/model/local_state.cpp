@@ -184,15 +184,18 @@ void local_state::put_check(const check_definition& definition,
   PRAETOR_ASSERT(scripts.check(definition, from_files));
   local_check made{make_record(definition, node, owner),
                    packed_definition(definition), from_files};
+  bool is_reported = false;
   if (!definition.tags_when_passing.empty()) {
     // An assumed status adds no tag, but the client of a TTL check may report
-    // its first result with the registration.
-    bool is_reported = !from_files && made.definition.kind() == "ttl";
+    // a result with the registration.
+    is_reported = !from_files && made.definition.kind() == "ttl" &&
+                  !definition.status.empty();
     made.tag_status = is_reported ? made.record.status : check_status::critical;
     made.set_result(made.tag_status, "");
   }
   if (auto old = checks.find(definition.id); old != checks.end()) {
-    made.inherit_result(old->second);
+    if (!is_reported)
+      made.inherit_result(old->second);
     erase_check(definition.id);
   }
   changes.start.push_back(definition.id);
@@ -351,8 +354,7 @@ result<probe_changes> local_state::add_check(check_definition definition,
   probe_changes changes;
   // A check that is registered on its own starts with a new status. A tag check
   // does so only if its client reports one, or else its tags would flap.
-  if (definition.tags_when_passing.empty() ||
-      (definition.ttl > span{} && !definition.status.empty()))
+  if (definition.tags_when_passing.empty())
     erase_check(definition.id);
   put_check(definition, owner, from_files, changes);
   return changes;

@@ -92,6 +92,20 @@ TEST_CASE("registering again neither flaps a tag nor makes it static") {
   CHECK(tags_of(agent) == tag_list{"eu", "v2"});
 }
 
+TEST_CASE("the status in a repeated registration is a report") {
+  auto agent = started();
+  auto check = role();
+  REQUIRE(agent.add_service(db({check}), false));
+  for (bool is_alone : {false, true})
+    for (const auto* status : {"passing", "critical"}) {
+      check.status = status;
+      REQUIRE((is_alone ? agent.add_check(check, "")
+                        : agent.add_service(db({check}), false)));
+      CHECK(tags_of(agent).back() ==
+            (check.status == "passing" ? "primary" : "eu"));
+    }
+}
+
 TEST_CASE("a static tag stays when its check fails, with a warning") {
   auto agent = started();
   REQUIRE(agent.add_service(db({role()}, {"primary"}), false));
