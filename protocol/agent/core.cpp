@@ -4,6 +4,15 @@
 #include "protocol/model/later_json.hpp"
 
 namespace praetor::agent {
+namespace {
+
+// Only a report extends the life of a tag. Otherwise a program that registers
+// periodically would preserve the tag of a primary that has stopped reporting.
+bool registration_restarts_ttl(const model::local_check& check) {
+  return !check.is_tag_check() || !check.definition.open().status.empty();
+}
+
+} // namespace
 
 core::core(settings rules, std::uint64_t seed)
     : settings_(std::move(rules)),
@@ -143,7 +152,8 @@ status core::add_service(model::service_definition definition,
   tell(task_kind::service, id, whose);
   keep_service(id, whose);
   for (auto& check : changes->start) {
-    expiries_.by_check.erase(check);
+    if (registration_restarts_ttl(local_.checks.at(check)))
+      expiries_.by_check.erase(check);
     keep_check(check, whose);
   }
   follow(*changes);
@@ -189,7 +199,8 @@ status core::add_check(model::check_definition definition,
     return changes.failure();
   if (!type.empty())
     local_.checks.at(id).record.type = type;
-  expiries_.by_check.erase(id);
+  if (registration_restarts_ttl(local_.checks.at(id)))
+    expiries_.by_check.erase(id);
   hold(whose);
   sync_tags(whose);
   tell(task_kind::check, id, whose);

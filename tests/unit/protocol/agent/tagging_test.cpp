@@ -106,6 +106,21 @@ TEST_CASE("the status in a repeated registration is a report") {
     }
 }
 
+TEST_CASE("a registration without a status does not extend a tag's TTL") {
+  auto agent = started();
+  auto check = role();
+  REQUIRE(agent.add_service(db({check}), false));
+  agent.on_renewal("role", 0);
+  report(agent, "passing");
+  REQUIRE(agent.add_service(db({check}), false));
+  CHECK(agent.resume_ttl("role", 4000) == std::chrono::seconds(6));
+  REQUIRE(agent.add_check(check, ""));
+  CHECK(agent.resume_ttl("role", 7000) == std::chrono::seconds(3));
+  check.status = "passing";
+  REQUIRE(agent.add_check(check, ""));
+  CHECK(agent.resume_ttl("role", 8000) == check.ttl);
+}
+
 TEST_CASE("a static tag stays when its check fails, with a warning") {
   auto agent = started();
   REQUIRE(agent.add_service(db({role()}, {"primary"}), false));
