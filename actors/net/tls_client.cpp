@@ -1,6 +1,7 @@
 #include "actors/net/tls_client.hpp"
 
 #include "actors/net/tls_trust.hpp"
+#include "http/pem_password.hpp"
 #include "http/pki/certificates.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/ip_address.hpp"
@@ -36,6 +37,7 @@ status use_client_certificate(SSL& ssl, const probe_rules& rules) {
     return use_client_pem(ssl, rules);
   if (rules.cert_file.empty())
     return {};
+  SSL_set_default_passwd_cb(&ssl, http::no_pem_password);
   if (SSL_use_certificate_chain_file(&ssl, rules.cert_file.c_str()) == 1 &&
       SSL_use_PrivateKey_file(&ssl, rules.key_file.c_str(), SSL_FILETYPE_PEM) ==
           1)

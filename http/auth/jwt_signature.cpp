@@ -1,6 +1,7 @@
 #include "http/auth/jwt_signature.hpp"
 
 #include "http/json/base64.hpp"
+#include "http/pem_password.hpp"
 #include "http/pki/certificates.hpp"
 
 #include <openssl/core_names.h>
@@ -47,7 +48,8 @@ private_key_ptr read_key(const std::string& pem) {
   std::unique_ptr<BIO, decltype(&BIO_free)> in(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
   private_key_ptr key(
-      in ? PEM_read_bio_PUBKEY(in.get(), nullptr, nullptr, nullptr) : nullptr);
+      in ? PEM_read_bio_PUBKEY(in.get(), nullptr, no_pem_password, nullptr)
+         : nullptr);
   if (!key)
     if (auto all = parse_certificates(pem); !all.empty())
       key.reset(X509_get_pubkey(all.front().get()));
@@ -201,9 +203,8 @@ std::optional<std::string> sign_rs256_jwt(std::string_view claims_json,
                  encode_base64url(claims_json);
   std::unique_ptr<BIO, decltype(&BIO_free)> source(
       BIO_new_mem_buf(key_pem.c_str(), -1), &BIO_free);
-  char passphrase[] = ""; // keeps OpenSSL from prompting for one
   private_key_ptr key(
-      PEM_read_bio_PrivateKey(source.get(), nullptr, nullptr, passphrase));
+      PEM_read_bio_PrivateKey(source.get(), nullptr, no_pem_password, nullptr));
   std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> digest(
       EVP_MD_CTX_new(), &EVP_MD_CTX_free);
   std::size_t size = key ? EVP_PKEY_get_size(key.get()) : 0;

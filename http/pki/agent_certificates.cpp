@@ -1,5 +1,6 @@
 #include "http/pki/agent_certificates.hpp"
 
+#include "http/pem_password.hpp"
 #include "http/pki/maker.hpp"
 #include "http/pki/mesh_certificates.hpp"
 #include "http/uri.hpp"
@@ -47,7 +48,7 @@ bool has_spiffe_path(X509& certificate, Test wanted) {
 owned<X509_REQ> parse_signing_request(const std::string& pem) {
   owned<BIO> in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   return owned<X509_REQ>(
-      in ? PEM_read_bio_X509_REQ(in.get(), nullptr, nullptr, nullptr)
+      in ? PEM_read_bio_X509_REQ(in.get(), nullptr, no_pem_password, nullptr)
          : nullptr);
 }
 

@@ -1,5 +1,6 @@
 #include "http/pki/leaf_csr.hpp"
 
+#include "http/pem_password.hpp"
 #include "http/pki/maker.hpp"
 #include "http/uri.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
@@ -60,10 +61,9 @@ result<leaf_csr> describe_leaf_csr(X509_REQ& request) {
 result<leaf_csr> read_leaf_csr(const std::string& pem) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> input(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
-  // For an encrypted block, OpenSSL would otherwise prompt on the terminal.
-  auto no_password = [](char*, int, int, void*) { return -1; };
   const std::unique_ptr<X509_REQ, decltype(&X509_REQ_free)> request(
-      input ? PEM_read_bio_X509_REQ(input.get(), nullptr, no_password, nullptr)
+      input ? PEM_read_bio_X509_REQ(input.get(), nullptr, no_pem_password,
+                                    nullptr)
             : nullptr,
       &X509_REQ_free);
   auto csr = request ? describe_leaf_csr(*request)

@@ -1,6 +1,7 @@
 #include "http/pki/mesh_certificates.hpp"
 
 #include "http/json/lenient_read.hpp"
+#include "http/pem_password.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
 #include "http/pki/maker.hpp"
@@ -103,7 +104,7 @@ private_key_ptr parse_key(const std::string& pem) {
   std::unique_ptr<BIO, decltype(&BIO_free)> in(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
   private_key_ptr key(
-      in ? PEM_read_bio_PrivateKey(in.get(), nullptr, nullptr, nullptr)
+      in ? PEM_read_bio_PrivateKey(in.get(), nullptr, no_pem_password, nullptr)
          : nullptr);
   ERR_clear_error();
   return key;

@@ -1,5 +1,6 @@
 #include "http/xds/gateway/certificates.hpp"
 
+#include "http/pem_password.hpp"
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/tls.hpp"
 #include "protocol/model/query.hpp"
@@ -18,9 +19,9 @@ namespace {
 std::set<std::string> certified_hosts(const std::string& pem) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> input(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
-  auto no_password = [](char*, int, int, void*) { return 0; };
   const std::unique_ptr<X509, decltype(&X509_free)> certificate(
-      PEM_read_bio_X509(input.get(), nullptr, no_password, nullptr), X509_free);
+      PEM_read_bio_X509(input.get(), nullptr, no_pem_password, nullptr),
+      X509_free);
   ERR_clear_error();
   std::set<std::string> hosts;
   if (!certificate)
