@@ -6,6 +6,27 @@
 #include <set>
 
 namespace praetor::http {
+namespace {
+
+boost::json::value without_json_nulls(const boost::json::value& value) {
+  if (const auto* members = value.if_object()) {
+    boost::json::object remaining;
+    for (const auto& member : *members)
+      if (!member.value().is_null())
+        remaining[member.key()] = without_json_nulls(member.value());
+    return remaining;
+  }
+  if (const auto* items = value.if_array()) {
+    boost::json::array remaining;
+    for (const auto& item : *items)
+      if (!item.is_null())
+        remaining.push_back(without_json_nulls(item));
+    return remaining;
+  }
+  return value;
+}
+
+} // namespace
 
 status read_method_config(std::string_view json, const setting_taker& take) {
   if (json.empty())
@@ -70,12 +91,19 @@ std::string without_oidc_settings(const std::string& config_json) {
     return config_json;
   boost::json::object used;
   bool has_oidc_settings = false;
+  bool maps_claims = false;
   for (const auto& setting : config->get_object()) {
     has_oidc_settings = has_oidc_settings || is_oidc_setting(setting.key());
+    if (equals_ignoring_case(setting.key(), "ClaimMappings"))
+      maps_claims = maps_claims || setting.value().is_object();
     if (!is_zero_value(setting.value()))
       used[setting.key()] = setting.value();
   }
-  return has_oidc_settings ? canonical_json(used) : config_json;
+  if (has_oidc_settings)
+    return canonical_json(without_json_nulls(used));
+  auto stripped = without_json_nulls(*config);
+  return maps_claims && stripped != *config ? canonical_json(stripped)
+                                            : config_json;
 }
 
 } // namespace praetor::http

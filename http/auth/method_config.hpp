@@ -30,7 +30,8 @@ bool is_oidc_setting(std::string_view name);
 bool is_zero_value(const boost::json::value& value);
 
 /// Removes these zero values from the configuration of a "jwt" method, which
-/// older servers could not use otherwise. Other configurations are unchanged.
+/// older servers could not use otherwise. Also removes nulls if there are
+/// claim mappings, which a null would hide from `model::blank_identity`.
 std::string without_oidc_settings(const std::string& config_json);
 
 } // namespace praetor::http

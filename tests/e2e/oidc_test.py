@@ -101,6 +101,22 @@ def invalid(binary, home):
         check(SECRET not in text and CODE_PREFIX not in text, text)
 
 
+@test("a null in the Config of a jwt method does not hide its claim mappings")
+def nulls(binary, home):
+    node, issuer = start_with_acls(binary), Issuer(home, "key")
+    for name, unset in (("setting", {"BoundIssuer": None}),
+                        ("item", {"BoundAudiences": ["shop", None]}),
+                        ("mapping", {"ListClaimMappings": {"groups": None}})):
+        add_method(node, {"Name": name, "Type": "jwt", "Config": {
+            "JWTValidationPubKeys": [issuer.public_pem()],
+            "JWTSupportedAlgs": ["EdDSA"], "BoundAudiences": ["shop"],
+            "ClaimMappings": {"sub": "job"}, **unset}}).ok()
+        node.put("/v1/acl/binding-rule", {
+            "AuthMethod": name, "BindType": "service",
+            "BindName": "${value.job}"}, headers=AS_ROOT)
+        contains(login(node, name, issuer.token(sub="web")).ok().text, '"web"')
+
+
 @test("a slow provider and a flood block no login; doctor reports failures")
 def failures(binary, home):
     node = start_with_acls(binary)
