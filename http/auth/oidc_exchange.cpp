@@ -152,7 +152,8 @@ result<check_step> oidc_exchange::on_userinfo(const api_answer& response) {
     if (text_of(userinfo, "sub") != text_of(claims_, "sub"))
       return id_token_error("the userinfo endpoint returned another sub claim");
     for (const auto& claim : fields_of(userinfo))
-      if (std::ranges::count(signed_claims, std::string_view(claim.key())) == 0)
+      if (!claim.value().is_null() &&
+          std::ranges::count(signed_claims, std::string_view(claim.key())) == 0)
         claims_.get_object()[claim.key()] = claim.value();
   }
   auto identity = map_claims(settings_.jwt, claims_);

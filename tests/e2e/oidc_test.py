@@ -117,6 +117,15 @@ def nulls(binary, home):
         contains(login(node, name, issuer.token(sub="web")).ok().text, '"web"')
 
 
+@test("a null from the userinfo endpoint does not erase a signed claim")
+def null_claims(binary, home):
+    node = start_with_acls(binary)
+    with Provider(home) as provider:
+        provider.install(node)
+        provider.overrides["/userinfo"] = 200, {"sub": "u1", "groups": None}
+        callback(node, provider.authorize(node, groups=["operators"])).ok()
+
+
 @test("a slow provider and a flood block no login; doctor reports failures")
 def failures(binary, home):
     node = start_with_acls(binary)
