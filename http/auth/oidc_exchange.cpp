@@ -151,6 +151,12 @@ result<check_step> oidc_exchange::on_userinfo(const api_answer& response) {
   if (has_userinfo) {
     if (text_of(userinfo, "sub") != text_of(claims_, "sub"))
       return id_token_error("the userinfo endpoint returned another sub claim");
+    // The ID token has verified only its own address.
+    if (!member_of(userinfo, "email").is_null() &&
+        !member_of(claims_, "email_verified").is_null() &&
+        !equals_ignoring_case(text_of(userinfo, "email"),
+                              text_of(claims_, "email")))
+      claims_.get_object()["email_verified"] = false;
     for (const auto& claim : fields_of(userinfo))
       if (!claim.value().is_null() &&
           std::ranges::count(signed_claims, std::string_view(claim.key())) == 0)

@@ -126,6 +126,21 @@ def null_claims(binary, home):
         callback(node, provider.authorize(node, groups=["operators"])).ok()
 
 
+@test("another address from the userinfo endpoint needs its own verification")
+def verified_email(binary, home):
+    node = start_with_acls(binary)
+    with Provider(home) as provider:
+        provider.install(node)
+        for claims, user in (
+                ({"email": "alice@example.com"}, USER),
+                ({"email": "b@c"}, "corp/u1"),
+                ({"email": "b@c", "email_verified": True}, "b@c (corp/u1)")):
+            provider.overrides["/userinfo"] = 200, {
+                "sub": "u1", "groups": ["operators"], **claims}
+            body = provider.authorize(node, email_verified=True)
+            equal(callback(node, body).ok().json()["User"], user)
+
+
 @test("a slow provider and a flood block no login; doctor reports failures")
 def failures(binary, home):
     node = start_with_acls(binary)
