@@ -296,6 +296,14 @@ action acl_auth_method(const call& c) {
   return write_and_show(c, std::move(change), acl_kind::auth_method, name);
 }
 
+constexpr route with_acl_read_parameters(std::string_view parameters,
+                                         route row) {
+  for (auto& operation : row.operations)
+    if (operation.method == "GET")
+      operation.parameters = parameters;
+  return row;
+}
+
 constexpr auto acl_rows = std::to_array({
     acl_row("/v1/acl/auth-method", acl_auth_method, preset::acl_api, "PUT",
             "Create an auth method"),
@@ -317,8 +325,10 @@ constexpr auto acl_rows = std::to_array({
         {{"GET", "List policies", "array", "+read,templates", "", "401,404"}}),
     acl_row("/v1/acl/policy", acl_policy, preset::acl_api, "PUT",
             "Create a policy"),
-    acl_row("/v1/acl/policy/{name}", acl_policy, preset::acl_api,
-            "GET,PUT,DELETE", "Read, update or delete a policy"),
+    with_acl_read_parameters("+read,templates",
+                             acl_row("/v1/acl/policy/{name}", acl_policy,
+                                     preset::acl_api, "GET,PUT,DELETE",
+                                     "Read, update or delete a policy")),
     acl_row("/v1/acl/policy/name/{name}", acl_policy_named,
             preset::acl_api.with(path_name::record), "GET",
             "Read a policy by name"),
@@ -331,10 +341,14 @@ constexpr auto acl_rows = std::to_array({
             "array"),
     acl_row("/v1/acl/token", acl_token, preset::acl_api, "PUT",
             "Create a token"),
-    acl_row("/v1/acl/token/{name}", acl_token, preset::acl_api,
-            "GET,PUT,DELETE", "Read, update or delete a token"),
-    acl_row("/v1/acl/token/self", acl_own_token, preset::acl_api, "GET",
-            "Read the token of the request"),
+    with_acl_read_parameters("+read,expanded,user",
+                             acl_row("/v1/acl/token/{name}", acl_token,
+                                     preset::acl_api, "GET,PUT,DELETE",
+                                     "Read, update or delete a token")),
+    with_acl_read_parameters("+read,expanded",
+                             acl_row("/v1/acl/token/self", acl_own_token,
+                                     preset::acl_api, "GET",
+                                     "Read the token of the request")),
     acl_row("/v1/acl/tokens", acl_tokens,
             preset::acl_api.with(trait::no_authmethod_ns), "GET", "List tokens",
             "array"),

@@ -49,6 +49,7 @@ constexpr parameter parameters[] = {
     {"destination", "string", "The name of the destination service"},
     {"dry-run", "flag", "Report what would change, without changing it"},
     {"enable", "boolean", "Enable (true) or disable (false) maintenance mode"},
+    {"expanded", "flag", "Include the policies and roles of the token"},
     {"filter", "string", "A filter expression that results must match"},
     {"flags", "integer",
      "An unsigned 64-bit integer that is stored with the key for the client's "
@@ -152,6 +153,7 @@ constexpr parameter parameters[] = {
     {"ttl", "string",
      "Delete the key after this duration (such as 30s) unless it is written or "
      "renewed"},
+    {"user", "flag", "Include the user of a global token from an OIDC login"},
     {"wait", "string", "The maximum duration of a blocking query, such as 30s"},
     {"wan", "flag", "Use the WAN gossip pool instead of the LAN pool"},
 };
