@@ -40,7 +40,7 @@ def primaries(node):
 
 
 def share_of_db1(node, name=NAMES[0]):
-    first = [node.dns(name).data("A")[0] for _ in range(200)]
+    first = [node.dns(name).records[0][2] for _ in range(200)]
     return first.count("127.9.0.1") / len(first)
 
 
