@@ -47,6 +47,11 @@ if get_option('optimization') != '0'
 endif
 
 is_instrumented = get_option('b_sanitize') != 'none'
+# Older versions of Clang lack GCC's macro.
+if (get_option('b_sanitize').contains('address')
+    and cxx.get_define('__SANITIZE_ADDRESS__', args: '-fsanitize=address') == '')
+  add_project_arguments('-D__SANITIZE_ADDRESS__', language: 'cpp')
+endif
 
 # The units of each library. They are written before every build, so a new
 # source has to be listed nowhere.
