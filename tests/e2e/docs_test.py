@@ -176,6 +176,23 @@ def wrong_links(home):
           ["3", "4"], "lines with broken links")
 
 
+@test("the index links to every page of the manual")
+def complete_index():
+    index = (DOCS / "README.md").resolve()
+    listed = {target for _, target, _ in Page(index).links()}
+    equal(sorted(set(index.parent.rglob("*.md")) - listed - {index}), [],
+          "pages that docs/README.md lacks")
+
+
+@test("only the upgrade page describes earlier releases to users")
+def no_history():
+    history = re.compile(r"\b(earlier|older|previous)\s+releases?\b|"
+                         r"\breleases?\s+without\b", re.IGNORECASE)
+    equal([path.name for path in sorted(DOCS.glob("*.md"))
+           if path.name not in ("upgrade.md", "contributing.md")
+           and history.search(path.read_text())], [], "pages with history")
+
+
 def page_test(path):
     return lambda binary, home: run_page(path, binary, home)
 
