@@ -207,6 +207,7 @@ e2e_extended = e2e_sanitized + [
   # Several clusters.
   'oidc_test',
   'acl_custom_templates_test',
+  'catalog_xds_test',
   'enrollment_mistakes_test',
   'enrollment_test',
   'migration_bridge_test', 'restore_findings_test',

@@ -161,7 +161,7 @@ def recursor_strategy(binary):
 def warnings(binary, home):
     settings = {
         "raft_boltdb": {"NoFreelistSync": True}, "raft_prevote_disabled": True,
-        "performance": {"enable_xds_load_balancing": True},
+        "performance": {"grpc_keepalive_timeout": "20s"},
         "dns_config": {"prefer_namespace": True, "recursor_strategy": "x"},
         "service": {"name": "a", "port": 1, "connect": {"sidecar_service": {
             "proxy": {"expose": {"port": 1}}}}},
