@@ -2,14 +2,19 @@
 
 {{- define "praetor.name" -}}
 {{- $name := .Release.Name }}
-{{- if not (contains "praetor" $name) }}{{ $name = print $name "-praetor" }}{{ end }}
-{{- if gt (len $name) 45 }}{{ fail "the release name is too long for a StatefulSet; use at most 37 characters" }}{{ end }}
+{{- if not (contains "praetor" $name) }}
+{{- $name = print $name "-praetor" }}
+{{- end }}
+{{- if gt (len $name) 45 }}
+{{- fail "the release name is too long; use at most 37 characters" }}
+{{- end }}
 {{- $name }}
 {{- end }}
 
 {{- define "praetor.host" -}}
 {{- $ := first . }}
-{{- include "praetor.name" $ }}-{{ last . }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+{{- include "praetor.name" $ }}-{{ last . }}.{{ $.Release.Namespace }}.svc.
+{{- $.Values.clusterDomain }}
 {{- end }}
 
 {{- define "praetor.labels" -}}
@@ -25,14 +30,15 @@ metadata:
   labels: {{- include "praetor.labels" . | nindent 4 }}
 {{- end }}
 
-{{/* It must not depend on the number of servers, or scaling would restart them. */}}
+{{/* If this depended on the number of servers, scaling would restart them. */}}
 {{- define "praetor.config" -}}
 {{- $ := first . }}
 {{- $names := list }}
 {{- range eq (last .) "server" | ternary (list "server" "ui") (list "client") }}
 {{- $short := print (include "praetor.name" $) "-" . }}
 {{- $long := print $short "." $.Release.Namespace }}
-{{- $names = concat $names (list $short $long (print $long ".svc") (include "praetor.host" (list $ .))) }}
+{{- $names = concat $names (list $short $long (print $long ".svc")) }}
+{{- $names = append $names (include "praetor.host" (list $ .)) }}
 {{- end -}}
 chart.hcl: |
   datacenter  = {{ quote $.Values.datacenter }}
@@ -45,7 +51,8 @@ chart.hcl: |
   {{- if eq (last .) "server" }}
   autopilot { min_quorum = 3 }
   {{- end }}
-values.json: {{ (get $.Values (last .)).config | default dict | toJson | quote }}
+{{- $values := get $.Values (last .) }}
+values.json: {{ $values.config | default dict | toJson | quote }}
 {{- end }}
 
 {{- define "praetor.pod" -}}
@@ -61,7 +68,8 @@ imagePullSecrets:
 
 {{- define "praetor.container" -}}
 name: praetor
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+{{- $tag := .Values.image.tag | default .Chart.AppVersion }}
+image: "{{ .Values.image.repository }}:{{ $tag }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
@@ -81,7 +89,8 @@ metadata:
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "praetor.pod" $ | nindent 2 }}
-  {{- pick $values "nodeSelector" "tolerations" "priorityClassName" | toYaml | nindent 2 }}
+  {{- $spec := pick $values "nodeSelector" "tolerations" "priorityClassName" }}
+  {{- toYaml $spec | nindent 2 }}
   volumes:
     - {name: tmp, emptyDir: {}}
     {{- if eq (last .) "client" }}

@@ -1,3 +1,4 @@
+{{- $domain := dig "config" "domain" "consul" .Values.server | trimAll "." }}
 {{- $name := print (include "praetor.name" .) "-server" -}}
 apiVersion: v1
 kind: Pod
@@ -15,10 +16,10 @@ spec:
     - {{ include "praetor.container" . | indent 6 | trim }}
       resources: {{ toJson .Values.client.resources }}
       command: [praetor, doctor]
-      # Unlike the UI's Service, this one also leads to servers without a leader.
+      # The headless Service also leads to servers without a leader.
       args:
         - -http-addr=https://{{ include "praetor.host" (list . "server") }}:8501
-        - -tls-server-name=server.{{ .Values.datacenter }}.{{ dig "config" "domain" "consul" .Values.server | trimSuffix "." }}
+        - -tls-server-name=server.{{ .Values.datacenter }}.{{ $domain }}
         - -ca-file=/ca/ca.crt
       env:
         - name: PRAETOR_HTTP_TOKEN

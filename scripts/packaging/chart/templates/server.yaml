@@ -38,8 +38,10 @@ spec:
                 command: [praetor, kubernetes, pre-stop, -data-dir=/consul/data]
       terminationGracePeriodSeconds: 90
       serviceAccountName: {{ $name }}
-      {{- $selector := dict "matchLabels" (include "praetor.labels" $server | fromYaml) }}
-      {{- $node := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector }}
+      {{- $labels := include "praetor.labels" $server | fromYaml }}
+      {{- $selector := dict "matchLabels" $labels }}
+      {{- $key := "kubernetes.io/hostname" }}
+      {{- $node := dict "topologyKey" $key "labelSelector" $selector }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.server.antiAffinity "required" }}
