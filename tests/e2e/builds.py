@@ -5,6 +5,7 @@ that the machine is set up for, and keep it in their own caches."""
 import contextlib
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 
@@ -72,11 +73,21 @@ def succeed(*command, **options):
     return text
 
 
+def need_go(module):
+    """Debian 12's Go cannot even parse the version that a module requires."""
+    need("go")
+    wanted = re.findall(r"(?m)^go (\S+)", (module / "go.mod").read_text())[0]
+    found = succeed("go", "version", cwd="/", GOTOOLCHAIN="local").strip()
+    if ([int(part) for part in re.findall(r"\d+", found)[:3]]
+            < [int(part) for part in wanted.split(".")]):
+        raise Skipped(f"Go {wanted} or later is required, not {found}")
+
+
 def go_build(home, package, *command, **environment):
     """Builds a program of clients/go."""
-    need("go")
     # Uses the installed compiler and never downloads a newer one.
     options = {"cwd": SOURCES / "go", "GOTOOLCHAIN": "local", **environment}
+    need_go(options["cwd"])
     fetch("the modules of clients/go", "go", "list", "-deps", "-test", package,
           **options)
     out = folder("go", home) / package.rsplit("/", 1)[-1].replace(".", "client")
