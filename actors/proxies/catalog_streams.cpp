@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace praetor::actors {
 namespace {
 
@@ -119,8 +121,15 @@ void catalog_streams::remove(stream_key key) {
     groups_.leave(key, *closed.group);
     admitted_.erase(admitted_.find(closed.name));
   }
-  above_share_.erase(key);
-  duplicates_.erase(key);
+  if (above_share_.erase(key) > 0 || duplicates_.erase(key) > 0 ||
+      !closed.group || !admitted_.contains(closed.name))
+    return;
+  // A proxy may reconnect before this server sees its old stream close.
+  auto successor = std::ranges::find_if(duplicates_, [&](stream_key other) {
+    return streams_.at(other).name == closed.name;
+  });
+  if (successor != duplicates_.end())
+    duplicates_.erase(successor);
 }
 
 // -- reviewing one stream -----------------------------------------------------
@@ -302,10 +311,18 @@ void catalog_streams::update_balance() {
     situation.healthy_servers = 1; // whose share is unlimited
   balance_.update(situation, services_->time->now());
   // These streams may have somewhere to go now, or may fit the new share.
-  if (std::exchange(healthy_servers_, situation.healthy_servers) !=
+  const bool ends_exemptions =
+      std::exchange(healthy_servers_, situation.healthy_servers) !=
           situation.healthy_servers ||
-      admitted_.size() <= balance_.share())
-    above_share_.clear();
+      admitted_.size() <= balance_.share();
+  if (!ends_exemptions || above_share_.empty())
+    return;
+  above_share_.clear();
+  duplicates_.clear();
+  std::set<std::string_view> names;
+  for (const auto& [key, open] : streams_)
+    if (open.group && !names.insert(open.name).second)
+      duplicates_.insert(key);
 }
 
 void catalog_streams::drain() {

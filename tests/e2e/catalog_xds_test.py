@@ -249,6 +249,32 @@ def one_server(binary, home):
     fleet.expect_status(RESOURCE_EXHAUSTED, *pods)
 
 
+@test("only the surplus streams of a proxy are drained first")
+def duplicates(binary, home):
+    cluster, follower, pods = crowd(binary, home, 6)
+    fleet = Fleet(servers=[follower])
+    copies = [Pod(pods[0].name, pods[0].token) for _ in range(6)]
+
+    def connect(batch):
+        for pod in batch:
+            fleet.connect(pod, follower)
+        fleet.until("a configuration", batch, Pod.is_configured, 60)
+
+    connect(pods[:6])
+    connect(copies)  # above the share
+    fleet.servers = []
+    leaver = (set(cluster.nodes) - {follower, cluster.leader()}).pop()
+    leaver.put("/v1/agent/leave", headers=ROOT)
+    fleet.until("a share of 9", copies, lambda _: len(fleet.pods) == 9, 60)
+    equal([pod.name for pod in pods if pod.status], [], "displaced proxies")
+    # The last copy becomes the proxy's only stream.
+    for pod in [pods[0], *[copy for copy in copies if not copy.status][1:]]:
+        fleet.disconnect(pod)
+    until("six streams", lambda: gauge(follower, "streams_catalog") == 6)
+    connect(pods[6:9])
+    fleet.expect_status(RESOURCE_EXHAUSTED, fleet.connect(pods[9], follower))
+
+
 @test("enable_xds_load_balancing = false removes the share")
 def unbalanced(binary, home):
     _, follower, pods = crowd(
