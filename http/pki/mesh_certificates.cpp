@@ -148,11 +148,9 @@ result<private_key_ptr> key_of(const authority_settings& settings) {
   auto key = parse_key(settings.private_key);
   if (key)
     return key;
-  std::string quoted;
-  json_writer(quoted).string(settings.private_key);
+  // Unlike Consul, omit the value: a damaged key is still a secret.
   return bad_input("error generating CA root certificate: error generating CA: "
-                   "error parsing private key " +
-                   quoted + ": no PEM-encoded data found");
+                   "error parsing private key: no PEM-encoded data found");
 }
 
 // Signs the new root by the old one, for proxies that trust only the old one.

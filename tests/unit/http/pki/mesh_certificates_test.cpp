@@ -92,7 +92,7 @@ TEST_CASE("a key that is given is used") {
   settings.private_key = "zap";
   CHECK(issue_root({settings, cluster, 1, now, nullptr}).failure().text ==
         "error generating CA root certificate: error generating CA: error "
-        "parsing private key \"zap\": no PEM-encoded data found");
+        "parsing private key: no PEM-encoded data found");
 }
 
 TEST_CASE("the authority's configuration has its bounds") {
