@@ -97,8 +97,14 @@ int login(call& c) {
     return *code;
   if (!c.arguments().empty())
     return c.refuse("Should have no non-flag arguments.");
-  if (const char* missing = own.missing())
-    return c.refuse(std::string("Missing required '-") + missing + "' flag");
+  if (const char* missing = own.missing()) {
+    auto text = std::string("Missing required '-") + missing + "' flag";
+    // Scripts that were written for Consul may compare the whole message.
+    if (std::string_view(missing) == "bearer-token-file" && own.type.empty() &&
+        c.self.command != "consul")
+      text += "\nFor an auth method of type oidc, use -type=oidc instead.";
+    return c.refuse(text);
+  }
   bool is_oidc = own.type == "oidc";
   if (is_oidc && !own.token_file.empty())
     return c.refuse("Cannot use '-bearer-token-file' with '-type=oidc'");

@@ -243,6 +243,9 @@ TEST_CASE("login names the flag that is missing") {
   check_refused({"login", "-method=m"},
                 "Missing required '-token-sink-file' flag\n");
   check_refused({"login", "-method=m", "-token-sink-file=s"},
+                "Missing required '-bearer-token-file' flag\n"
+                "For an auth method of type oidc, use -type=oidc instead.\n");
+  check_refused({"login", "-method=m", "-token-sink-file=s", "-type=jwt"},
                 "Missing required '-bearer-token-file' flag\n");
   check_refused({"logout", "x"}, "Should have no non-flag arguments.\n");
 }
