@@ -140,6 +140,10 @@ def people(binary, home):
     token = f"-token-file={home / 'token'}"
     contains(node.cli("acl", "token", "read", "-self", token).out, ALICE)
     node.cli("logout", token).ok()
+    for sink in home, home / "token" / "below-a-file":
+        contains(node.cli("login", "-type=oidc", "-method=unknown",
+                          f"-token-sink-file={sink}").err,
+                 "Error writing token to file sink")
 
 
 @test("Consul's Go client signs in with a client secret and with an assertion")

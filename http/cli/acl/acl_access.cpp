@@ -22,15 +22,19 @@ namespace {
 
 constexpr const char* no_agent = "Error connecting to Consul Agent";
 
-/// Replaces the file as a whole: readers see the old token or the new one.
-status replace_token(const std::string& file, const std::string& token) {
+status stage_token(const std::string& file, const std::string& token) {
   std::error_code ignored; // what is missing shows when the file is opened
   auto folder = std::filesystem::path(file).parent_path();
   if (!folder.empty())
     std::filesystem::create_directories(folder, ignored);
+  static_cast<void>(std::remove(file.c_str()));
+  return write_secret_file(file, token, if_there::refuse);
+}
+
+/// Replaces the file as a whole: readers see the old token or the new one.
+status replace_token(const std::string& file, const std::string& token) {
   auto beside = file + ".new";
-  static_cast<void>(std::remove(beside.c_str()));
-  if (auto ok = write_secret_file(beside, token, if_there::refuse); !ok)
+  if (auto ok = stage_token(beside, token); !ok)
     return ok;
   if (std::rename(beside.c_str(), file.c_str()) == 0)
     return {};
@@ -38,6 +42,17 @@ status replace_token(const std::string& file, const std::string& token) {
   static_cast<void>(std::remove(beside.c_str()));
   return fail(errc::io, "rename " + beside + " " + file + ": " +
                             health::system_error_text(why));
+}
+
+/// Tests the directory with another file, so an existing token stays intact.
+status check_token_sink(const std::string& file) {
+  std::error_code ignored;
+  if (file.ends_with('/') || std::filesystem::is_directory(file, ignored))
+    return bad_input(file + " is a directory");
+  auto probe = file + ".new";
+  auto ok = stage_token(probe, "");
+  std::filesystem::remove(probe, ignored);
+  return ok;
 }
 
 struct credential {
@@ -110,6 +125,8 @@ int login(call& c) {
     return c.refuse("Cannot use '-bearer-token-file' with '-type=oidc'");
   if (!is_oidc && !own.callback_address.empty())
     return c.refuse("'-oidc-callback-listen-addr' requires '-type=oidc'");
+  if (auto ok = is_oidc ? check_token_sink(own.sink_file) : status(); !ok)
+    return c.refuse("Error writing token to file sink", ok);
   json::object body{{"AuthMethod", own.method}};
   if (!is_oidc) {
     auto text = client::read_text(own.token_file);
