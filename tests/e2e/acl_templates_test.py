@@ -177,6 +177,10 @@ def commands(binary, home):
                  "Templated Policies:\n   builtin/dns\n      Datacenters: all")
         contains(acl(update, "-var=name:web").err, "Cannot use -var")
         contains(acl(update, "-var=nome:web").err, "expected name:VALUE")
+    repeated = acl("templated-policy preview -name=builtin/node",
+                   "-var=name:first", "-var=NAME:last").ok()
+    contains(repeated.err, '-var sets "NAME" more than once')
+    contains(repeated.out, 'node "last"')
     read = f"token read -expanded -accessor-id={created[key]}"
     equal(acl(read).ok().out.count("query_prefix"), 2, "token and role")
     equal(record(read)["ExpandedRoles"][0]["TemplatedPolicies"], [link("dns")])

@@ -115,8 +115,9 @@ bool grants::empty() const {
   return !has_policies() && !has_roles() && services.empty() && nodes.empty();
 }
 
-void template_grants::declare(flag_set& to) {
-  declare_template_variable(to, variables);
+void template_grants::declare(call& c) {
+  auto& to = c.flags;
+  declare_template_variable(c, variables);
   if (!is_update)
     return replacing.declare(to, "", "to attach");
   replacing.declare(to, "replace-", "to replace the existing ones");

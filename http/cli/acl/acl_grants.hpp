@@ -35,7 +35,7 @@ struct template_grants {
   boost::json::object variables = {};
   bool is_update = false;
 
-  void declare(flag_set& to);
+  void declare(call& c);
   bool empty() const { return replacing.empty() && appended.empty(); }
   /// Updates `TemplatedPolicies` of a token or role.
   status apply(boost::json::object& record) const;

@@ -21,7 +21,7 @@ int acl_role_create(call& c) {
   std::string name;
   std::string description;
   given.declare(c.flags, false);
-  templates.declare(c.flags);
+  templates.declare(c);
   c.flags.text("name", name, "Name of the role. Required.");
   c.flags.text("description", description, "Description of the role.");
   if (auto code = c.parse())
@@ -71,7 +71,7 @@ int acl_role_update(call& c) {
   std::string description;
   bool replaces = false;
   given.declare(c.flags, false);
-  templates.declare(c.flags);
+  templates.declare(c);
   c.flags.text("id", id, role_id_help);
   c.flags.text("name", name, "New name of the role.");
   c.flags.text("description", description, "Description of the role.");

@@ -35,7 +35,8 @@ struct rule_settings {
       rule.erase("BindVars");
   }
 
-  void declare(flag_set& to) {
+  void declare(call& c) {
+    auto& to = c.flags;
     to.text("description", description, "Description of the binding rule.");
     to.text("selector", selector,
             "Expression that the verified identity attributes of a login must "
@@ -49,7 +50,7 @@ struct rule_settings {
         "Name of the service, node, role, policy or template to bind. ${...} "
         "interpolates a verified identity attribute.");
     declare_template_variable(
-        to, "bind-vars", '=', variables,
+        c, "bind-vars", '=', variables,
         "Variable of the templated policy, as name=VALUE. ${...} interpolates "
         "a verified identity attribute. Repeat the flag for each variable of a "
         "custom template.");
@@ -62,7 +63,7 @@ int acl_rule_create(call& c) {
   acl_command acl(c, acl_binding_rules);
   rule_settings given;
   std::string method;
-  given.declare(c.flags);
+  given.declare(c);
   c.flags.text("method", method,
                "Name of the auth method that the rule applies to. Required.");
   if (auto code = c.parse())
@@ -101,7 +102,7 @@ int acl_rule_update(call& c) {
   rule_settings given;
   std::string id;
   bool replaces = false;
-  given.declare(c.flags);
+  given.declare(c);
   c.flags.text("id", id, rule_id_help);
   c.flags.boolean("no-merge", replaces,
                   "Reset the fields that are not specified instead of keeping "

@@ -150,7 +150,7 @@ int acl_template_preview(call& c) {
   c.flags.text("name", source.name, "Name of the templated policy.");
   c.flags.text("file", source.file,
                "HCL or JSON file with one templated policy.");
-  declare_template_variable(c.flags, variables);
+  declare_template_variable(c, variables);
   auto api = c.begin([&] {
     return source.empty() ? "Cannot preview a templated policy without "
                             "specifying -name or -file"

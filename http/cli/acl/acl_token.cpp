@@ -102,7 +102,7 @@ int acl_token_create(call& c) {
   bool is_local = false;
   span lifetime{0};
   given.declare(c.flags, true);
-  templates.declare(c.flags);
+  templates.declare(c);
   c.flags.text("description", description, "Description of the token.");
   c.flags.text("accessor", id,
                "UUID to use as the accessor ID. Defaults to a random UUID.");
@@ -183,7 +183,7 @@ int acl_token_update(call& c) {
   std::string description;
   bool renews = false;
   given.declare(c.flags, true);
-  templates.declare(c.flags);
+  templates.declare(c);
   appended.declare(c.flags, true, true);
   c.flags.text("accessor-id", id, token_id_help);
   c.flags.text("id", older_id,

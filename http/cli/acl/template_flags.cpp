@@ -10,9 +10,13 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
+std::string template_variable_key(std::string_view name) {
+  return model::equal_folded(name, "name") ? "Name" : model::fold(name);
+}
+
 void set_template_variable(json::object& variables, std::string_view name,
                            std::string_view value) {
-  auto key = model::equal_folded(name, "name") ? "Name" : model::fold(name);
+  auto key = template_variable_key(name);
   if (value.empty())
     variables.erase(key);
   else
@@ -66,24 +70,28 @@ void template_source::declare(flag_set& flags, const std::string& prefix,
              "HCL or JSON file with templated policies " + purpose + ".");
 }
 
-void declare_template_variable(flag_set& flags, const std::string& flag_name,
+void declare_template_variable(call& c, const std::string& flag_name,
                                char separator, json::object& variables,
                                std::string help) {
-  auto set = [separator, &variables](const std::string& argument) -> status {
+  auto set = [&c, flag_name, separator,
+              &variables](const std::string& argument) -> status {
     auto end = argument.find(separator);
     if (end == 0 || end == std::string::npos)
       return bad_input(std::string("expected name") + separator + "VALUE");
-    set_template_variable(variables, argument.substr(0, end),
-                          argument.substr(end + 1));
+    auto name = argument.substr(0, end);
+    if (variables.contains(template_variable_key(name)))
+      c.warn("-" + flag_name + " sets \"" + name +
+             "\" more than once; using the last value");
+    set_template_variable(variables, name, argument.substr(end + 1));
     return {};
   };
-  flags.add(flag_name,
-            {.help = std::move(help), .placeholder = "value", .set = set});
+  c.flags.add(flag_name,
+              {.help = std::move(help), .placeholder = "value", .set = set});
 }
 
-void declare_template_variable(flag_set& flags, json::object& variables) {
+void declare_template_variable(call& c, json::object& variables) {
   declare_template_variable(
-      flags, "var", ':', variables,
+      c, "var", ':', variables,
       "Variable of the templated policy, as name:VALUE. Repeat the flag for "
       "each variable of a custom template.");
 }

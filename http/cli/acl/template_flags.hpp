@@ -2,7 +2,7 @@
 
 // The flags that name templated policies, and the files that list them.
 
-#include "http/cli/flags.hpp"
+#include "http/cli/call.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -21,11 +21,11 @@ struct template_source {
 };
 
 /// Declares -var or -bind-vars, which can be repeated.
-void declare_template_variable(flag_set& flags, const std::string& flag_name,
+void declare_template_variable(call& c, const std::string& flag_name,
                                char separator, boost::json::object& variables,
                                std::string help);
 /// Declares -var.
-void declare_template_variable(flag_set& flags, boost::json::object& variables);
+void declare_template_variable(call& c, boost::json::object& variables);
 
 /// "Name: web" for each variable that has a value.
 std::vector<std::string>
