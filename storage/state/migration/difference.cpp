@@ -2,7 +2,6 @@
 
 #include "protocol/model/change_types.hpp"
 #include "protocol/model/migration/migration.hpp"
-#include "storage/state/acl/sign_on_export.hpp"
 #include "storage/state/history/change_records.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -277,10 +276,8 @@ std::vector<std::string> unrestored_records(const state& local,
                                             modify_index restored_at) {
   PRAETOR_ASSERT(restored_at > 0);
   std::vector<std::string> labels;
-  auto exported = local;
-  exported.acl = without_sign_on(local.acl);
   // Consul updates its built-in ACLs, and drops fields that it does not know.
-  for (const auto& record : unexplained_differences(exported, consul))
+  for (const auto& record : unexplained_differences(local, consul))
     if (!record.after || (record.kind == change_kind::key &&
                           last_modified(record) <= restored_at))
       labels.push_back(record_label(record));
