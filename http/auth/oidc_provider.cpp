@@ -7,6 +7,7 @@
 #include "http/json/read.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
@@ -18,13 +19,6 @@ void add_oauth_parameter(std::string& query, const char* name,
   if (!value.empty())
     query += (query.empty() ? "" : "&") + std::string(name) + "=" +
              encode_query(value);
-}
-
-std::string oauth_list(const std::vector<std::string>& values) {
-  std::string list;
-  for (const auto& value : values)
-    list += (list.empty() ? "" : " ") + value;
-  return list;
 }
 
 result<std::string> client_assertion(const oidc_settings& settings,
@@ -114,8 +108,8 @@ std::string authorization_url(const oidc_settings& settings,
   add_oauth_parameter(query, "client_id", settings.client_id);
   add_oauth_parameter(query, "redirect_uri",
                       settings.redirect_uris.at(login.redirect_index));
-  add_oauth_parameter(query, "scope", oauth_list(scopes));
-  add_oauth_parameter(query, "acr_values", oauth_list(settings.acr_values));
+  add_oauth_parameter(query, "scope", join_with(scopes, " "));
+  add_oauth_parameter(query, "acr_values", join_with(settings.acr_values, " "));
   add_oauth_parameter(query, "state", login.encoded);
   add_oauth_parameter(query, "nonce", login.nonce);
   if (settings.uses_pkce) {

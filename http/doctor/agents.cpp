@@ -9,13 +9,9 @@ namespace {
 
 std::vector<health::problem_group>
 problem_groups_in(const boost::json::value& response) {
-  using health::severity;
   std::vector<health::problem_group> groups;
   for (const auto& item : items_of(member_of(response, "Problems"))) {
-    auto level = severity::warning;
-    for (auto other : {severity::error, severity::note})
-      if (text_of(item, "Level") == to_text(other))
-        level = other;
+    auto level = reported_severity(item);
     groups.push_back({{level, text_of(item, "Check"), text_of(item, "What"),
                        text_of(item, "Advice"), number_of(item, "Seconds")},
                       strings_of(member_of(item, "Nodes"))});
@@ -45,6 +41,13 @@ void merge_local_problems(const boost::json::value& local,
 }
 
 } // namespace
+
+health::severity reported_severity(const boost::json::value& problem) {
+  for (auto level : {health::severity::error, health::severity::note})
+    if (text_of(problem, "Level") == to_text(level))
+      return level;
+  return health::severity::warning;
+}
 
 void add_agent_reports(const boost::json::value& fleet,
                        const boost::json::value& local,

@@ -1,5 +1,6 @@
 #include "http/doctor/service_failures.hpp"
 
+#include "http/doctor/agents.hpp"
 #include "http/json/members.hpp"
 
 namespace praetor::http::doctor {
@@ -19,11 +20,8 @@ failure_findings(const boost::json::value& report) {
       advice = "Failing since " + since + ". ";
     if (auto change = text_of(group, "Change"); !change.empty())
       advice += change + " ";
-    const auto level = text_of(group, "Level");
-    findings.push_back({level == "error"  ? severity::error
-                        : level == "note" ? severity::note
-                                          : severity::warning,
-                        text_of(group, "Topic"), text_of(group, "Summary"),
+    findings.push_back({reported_severity(group), text_of(group, "Topic"),
+                        text_of(group, "Summary"),
                         advice + text_of(group, "Cause")});
   }
   if (auto drained = text_of(report, "Drained"); !drained.empty())

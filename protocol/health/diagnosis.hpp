@@ -149,7 +149,7 @@ inline constexpr const char* connection_advice =
 
 /// Whether this is the error of an agent that reaches no server.
 bool means_unreachable(std::string_view error_text);
-/// "a, b, c, d, e and 2 more". There must be a name.
+/// "a, b, c, d, e and 2 more".
 std::string listed(const std::vector<std::string>& names);
 
 // The rules that each agent also applies to itself.

@@ -1,6 +1,5 @@
 #include "protocol/health/fleet_diagnosis.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/base/public_text.hpp"
 
 #include <algorithm>
@@ -70,7 +69,6 @@ bool means_unreachable(std::string_view error_text) {
 
 std::string listed(const std::vector<std::string>& names) {
   constexpr std::size_t names_max = 5;
-  PRAETOR_ASSERT(!names.empty());
   std::string text;
   for (std::size_t i = 0; i < std::min(names.size(), names_max); ++i)
     text += (i == 0 ? "" : ", ") + names[i];

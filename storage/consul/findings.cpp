@@ -1,6 +1,7 @@
 #include "storage/consul/findings.hpp"
 
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 #include <array>
@@ -83,10 +84,10 @@ std::vector<std::string> finding_list::lines() const {
 std::string lost_fields(const msgpack_value& record) {
   std::set<std::string> paths;
   collect_lost_paths(record, "", paths);
-  std::string text;
-  for (const auto& path : paths)
-    text += (text.empty() ? "skipped the unsupported " : ", ") + path;
-  return text;
+  if (paths.empty())
+    return {};
+  return "skipped the unsupported " +
+         join_with(std::vector(paths.begin(), paths.end()), ", ");
 }
 
 bool has_skipped_value(const msgpack_value& record) {

@@ -3,6 +3,7 @@
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/health/diagnosis.hpp"
 
 #include <algorithm>
 #include <set>
@@ -46,13 +47,6 @@ std::string on_one_line(std::string_view text) {
   return line.substr(0, line.find_last_not_of(' ') + 1);
 }
 
-std::string listed(std::vector<std::string> names) {
-  const auto more = names.size() - std::min(names.size(), listed_max);
-  names.resize(names.size() - more);
-  return join_with(names, ", ") +
-         (more > 0 ? " and " + to_string(more) + " more" : "");
-}
-
 std::string selector_of(const failure_group& group) {
   std::vector<std::string> phrases;
   for (const auto& [type, key, value] : group.common) {
@@ -87,7 +81,7 @@ std::string summary_of(const failure_group& group) {
       share + (group.is_of_nodes() ? " node" : " instance") +
       (group.holders == 1 ? "" : "s") + selector_of(group) +
       (group.members.size() == 1 ? " is failing" : " are failing");
-  const auto hosts = listed(nodes_of(group));
+  const auto hosts = health::listed(nodes_of(group));
   if (!group.is_of_nodes() && group.services.size() == 1) {
     const auto& [name, healthy, total] = group.services.front();
     if (healthy == 0)
@@ -105,8 +99,9 @@ std::string summary_of(const failure_group& group) {
     services.push_back(shortened(name) + " " + to_string(healthy) + " of " +
                        to_string(total));
   return failing + (group.is_of_nodes() ? ": " + hosts : "") + "." +
-         (services.empty() ? ""
-                           : " Healthy instances: " + listed(services) + ".");
+         (services.empty()
+              ? ""
+              : " Healthy instances: " + health::listed(services) + ".");
 }
 
 // In a large fleet some instance always fails, which needs no attention.
@@ -147,7 +142,7 @@ std::string difference_in(const model::change& change) {
     for (const auto& text : first)
       if (!second.contains(text))
         texts.push_back(shortened(text));
-    return texts.empty() ? "none" : listed(texts);
+    return texts.empty() ? "none" : health::listed(texts);
   };
   const auto before = settings_of(change.old<Record>());
   const auto after = settings_of(change.now<Record>());
@@ -243,7 +238,7 @@ void write_failure_report(json_writer& json,
   for (const auto& service : services)
     if (service.maintenance == service.total())
       drained.push_back(failure_report::shortened(service.name));
-  json.field("Drained", printable(failure_report::listed(drained)));
+  json.field("Drained", printable(health::listed(drained)));
   json.field("FilteredByACLs", is_filtered);
   json.end_object();
 }

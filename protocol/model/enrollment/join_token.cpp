@@ -30,10 +30,9 @@ std::string format_join_token(const join_token& token) {
 result<join_token> parse_join_token(std::string_view text) {
   constexpr std::string_view blanks = " \t\r\n";
   constexpr std::size_t first_address = 4;
-  auto start = text.find_first_not_of(blanks);
-  if (start == std::string_view::npos)
+  text = trimmed(text, blanks);
+  if (text.empty())
     return bad_input("the join token is empty");
-  text = text.substr(start, text.find_last_not_of(blanks) + 1 - start);
   if (!text.starts_with(join_token_prefix.substr(0, text.size())))
     return bad_input("this is not a join token, or its start is truncated: a "
                      "join token begins with " +
