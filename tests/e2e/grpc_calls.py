@@ -33,7 +33,7 @@ TCP, UDP = 1, 2
 
 
 def build_dataplane(home):
-    return go_build(home, "dataplane", "build", cwd=SOURCES / "go" / "dataplane")
+    return go_build(home, "dataplane", "build", cwd=SOURCES / "go/dataplane")
 
 
 def make_csr(names, key=("ec", "-pkeyopt", "ec_paramgen_curve:P-256")):
