@@ -8,6 +8,11 @@ if [ $# != 0 ] || [ "$(id -u)" != 0 ]; then
   echo "usage: run $0 as root, without arguments" >&2
   exit 2
 fi
+# This unit would hide the package's, and run its data with other settings.
+if [ -f /usr/bin/praetor ] && [ ! -L /usr/bin/praetor ]; then
+  echo "a package has installed /usr/bin/praetor; upgrade or remove it" >&2
+  exit 1
+fi
 cd -P "$(dirname "$0")/../.."
 prefix=$(readlink -f /usr/local)
 config=$prefix/etc/praetor.d
@@ -15,6 +20,12 @@ config=$prefix/etc/praetor.d
 bin/praetor version >/dev/null
 
 if [ "$PWD" != "$prefix" ]; then
+  # A full disk must stop the upgrade while the installed files are complete.
+  needed=$(du -sk . | cut -f1)
+  if [ "$(df -k --output=avail "$prefix" | tail -n 1)" -lt "$needed" ]; then
+    echo "$prefix needs $needed KiB of free space" >&2
+    exit 1
+  fi
   # Libraries that are no longer bundled would hide those of the system.
   rm -rf "$prefix/lib/praetor" "$prefix/share/doc/praetor"
   # Unlike cp, tar replaces a running program and can follow linked directories.

@@ -173,6 +173,8 @@ def check_init_and_upgrade(machine, kind):
     equal(machine.run(files).out, before, "the configuration")
     check(main_pid(machine) != pid, "the upgrade did not restart the agent")
     until("the key", lambda: "blue" in machine.run("praetor kv get color").out)
+    if kind != "tar":
+        contains(machine.run(INSTALLERS["tar"][0]).err, "upgrade or remove it")
     if kind == "rpm":
         machine.run("rpm -e praetor && ! systemctl is-active praetor").ok()
         machine.run(f"ls /var/lib/praetor/raft && {backups}").ok()
