@@ -32,7 +32,7 @@ def git(*arguments: str) -> str:
         return ""
     command = ["git", "--no-optional-locks", "-C", str(ROOT), *arguments]
     return subprocess.run(
-        command, text=True, capture_output=True, check=False
+        command, text=True, stdout=subprocess.PIPE, check=False
     ).stdout.strip()
 
 
