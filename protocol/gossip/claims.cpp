@@ -22,6 +22,13 @@ std::string leave_subject(const std::string& name) {
   return name + std::string(1, '\0');
 }
 
+// Members that have missed a move still gossip the former address.
+bool is_from_earlier_run(const alive& heard, const member& known) {
+  auto id = tag_of(heard.tags, "id");
+  return !id.empty() && id == tag_of(known.tags, "id") &&
+         heard.incarnation < known.incarnation;
+}
+
 } // namespace
 
 // -- alive --------------------------------------------------------------------
@@ -37,7 +44,9 @@ void core::on(const alive& heard, const endpoint&) {
                                  "at " +
                                      to_text(heard.at) +
                                      ". Names must be unique!");
-      out_.events.push_back(conflict{name_, known.at, heard.at, {}, {}, true});
+      if (!is_from_earlier_run(heard, known))
+        out_.events.push_back(
+            conflict{name_, known.at, heard.at, {}, {}, true});
       return;
     }
     // The claim is from an earlier run of this node, or forged.
@@ -135,8 +144,9 @@ void core::contest(const member& known, const alive& heard, bool is_rejected) {
   report(note::level::warning, "serf: Name conflict for '" + known.name +
                                    "' both " + to_text(known.at) + " and " +
                                    to_text(heard.at) + " are claiming");
-  out_.events.push_back(
-      conflict{known.name, known.at, heard.at, {}, {}, false});
+  if (is_rejected || !is_from_earlier_run(heard, known))
+    out_.events.push_back(
+        conflict{known.name, known.at, heard.at, {}, {}, false});
 }
 
 void core::settle_contests() {

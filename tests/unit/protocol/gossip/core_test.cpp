@@ -398,6 +398,16 @@ TEST_SUITE("gossip core") {
     CHECK(found[0].id == "77");
   }
 
+  TEST_CASE("a rumor of a member's earlier run is no name conflict") {
+    lonely node;
+    node.meet("b", 2, 5, {{"id", "77"}});
+    node.meet("b", 3, 4, {{"id", "77"}});
+    CHECK(all_of<conflict>(node.tested.take_output().events).empty());
+    node.meet("b", 3, 4, {{"id", "78"}});
+    node.meet("b", 3, 6, {{"id", "77"}});
+    CHECK(all_of<conflict>(node.tested.take_output().events).size() == 2);
+  }
+
   TEST_CASE("a name that is claimed twice stays with who has it") {
     lonely one;
     one.meet("b", 2);
