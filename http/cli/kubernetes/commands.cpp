@@ -137,7 +137,10 @@ int kubernetes_pre_stop(call& c) {
     return c.refuse(context, pod);
   const auto start = std::chrono::steady_clock::now();
   for (;; std::this_thread::sleep_for(pod_poll_interval)) {
+    const bool is_late = std::chrono::steady_clock::now() - start >= timeout;
     auto replicas = pod->read_replicas();
+    if (!replicas && replicas.failure().code == errc::io && !is_late)
+      continue;
     if (!replicas)
       return c.refuse(context, replicas);
     // Without a leader there is no quorum to protect, but leaving needs one.
@@ -148,7 +151,7 @@ int kubernetes_pre_stop(call& c) {
       return c.say("The server can stop");
     if (step == stop_step::leave && health)
       break;
-    if (std::chrono::steady_clock::now() - start >= timeout)
+    if (is_late)
       return c.refuse(context + std::string(": the quorum needs this server"));
   }
   auto response = api->call(api->write("PUT", "/v1/agent/leave"));

@@ -28,7 +28,15 @@ call_kubernetes(const server_pod& pod, const std::string& group,
     request->headers["Content-Type"] = "application/merge-patch+json";
     request->body = R"({"data":)" + boost::json::serialize(changes) + "}";
   }
-  return pod.io.fetch_json(*request);
+  auto response = pod.io.send(*request);
+  if (!response)
+    return fail(errc::io, response.failure().text);
+  if (response->status == 200)
+    return client::parse_response(*request, response->body);
+  auto failure = client::status_error(*request, *response);
+  if (response->status == 401) // the service account was deleted
+    failure.code = errc::denied;
+  return failure;
 }
 
 std::string secret_path_of(const server_pod& pod) {

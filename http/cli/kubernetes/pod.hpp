@@ -20,6 +20,7 @@ struct server_pod {
   /// Nothing if `node` is not a pod of this StatefulSet.
   std::optional<std::uint64_t> ordinal_of(std::string_view node) const;
 
+  /// `errc::io` is temporary. After an uninstallation, the error is another.
   result<std::uint64_t> read_replicas() const;
   /// The number of pods that run or have left a volume behind.
   result<std::uint64_t> count_volumes() const;

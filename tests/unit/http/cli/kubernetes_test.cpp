@@ -73,4 +73,21 @@ TEST_CASE("surplus pods leave one by one, before any other pod stops") {
   CHECK(next_stop_step(pod(1), 1, health("vv")) == leave);
 }
 
+TEST_CASE("a busy API server differs from an uninstalled release") {
+  for (const int code : {401, 403, 404, 429, 503}) {
+    auto server = pod(0);
+    server.io.variable = [](auto&) { return ""; };
+    server.io.read_file = [](auto&) {
+      return std::string(R"({"clusters": [{"cluster": {"server": "mock"}}]})");
+    };
+    server.io.send = [&](auto&) {
+      praetor::http::client::response response;
+      response.status = code;
+      return response;
+    };
+    CHECK((server.read_replicas().failure().code == praetor::errc::io) ==
+          (code >= 429));
+  }
+}
+
 } // namespace kubernetes_test
