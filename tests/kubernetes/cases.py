@@ -179,6 +179,9 @@ def clients(binary, home):
                      f"-retry-join={join}", token, log=home / "log"):
             check_agents("first")
             release.upgrade("server.replicas=0", 0)
+            wait("an unready agent",
+                 lambda: not any(map(is_ready, pods().values())))
+            check(release.http("GET", "/", address=agent).status, "no agent")
             release.upgrade("server.replicas=3")
             check_agents("moved")
             delete("pods -l app.kubernetes.io/component=client")

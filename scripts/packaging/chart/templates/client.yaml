@@ -35,6 +35,8 @@ kind: Service
 {{ include "praetor.metadata" $client }}
 spec:
   internalTrafficPolicy: Local
+  # Applications keep their agent while it has no server.
+  publishNotReadyAddresses: true
   selector: {{- include "praetor.labels" $client | nindent 4 }}
   ports:
     - {name: https, port: 8501}
