@@ -10,6 +10,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/operator/render_restore.hpp"
 #include "http/replies.hpp"
+#include "storage/state/acl/sign_on_export.hpp"
 #include "storage/state/kv/key_restorer.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
@@ -163,6 +164,24 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
             [=](caf::error& why) { job->promise.deliver(why); });
 }
 
+// Older servers could not decode such a state, and would continue with theirs.
+std::string closed_gate_of(snapshot_archiver_ptr self,
+                           const storage::state& archived) {
+  using gossip::feature_id;
+  auto lacks = [&](feature_id id) { return !is_feature_enabled(self, id); };
+  if (lacks(feature_id::policy_templates) &&
+      !archived.acl.custom_templates().empty())
+    return "templates require the policy-templates";
+  if (lacks(feature_id::single_sign_on) && has_sign_on_records(archived.acl))
+    return "OIDC records require the single-sign-on";
+  if (lacks(feature_id::current_api) &&
+      (mesh_of(archived).virtual_ips.is_enabled() || archived.peerings))
+    return "virtual IPs or peerings require the current-api";
+  if (lacks(feature_id::enrollment) && archived.enrollment)
+    return "agent CA requires the enrollment";
+  return {};
+}
+
 caf::typed_response_promise<http::rendered_ptr>
 restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
               opened_archive archive) {
@@ -170,21 +189,10 @@ restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
   // Servers that record no history may be unable to read it.
   if (!given.when && archive.state.journal.is_kept())
     archive.state.journal.end();
-  // Older servers could not decode the state, and would continue with theirs.
-  if (!is_feature_enabled(self, gossip::feature_id::current_api) &&
-      (mesh_of(archive.state).virtual_ips.is_enabled() ||
-       archive.state.peerings)) {
+  if (auto cause = closed_gate_of(self, archive.state); !cause.empty()) {
     promise.deliver(http::error_reply(
-        503,
-        "failed to restore the snapshot: its virtual IPs or peerings "
-        "require the current-api feature (see 'praetor operator features')"));
-    return promise;
-  }
-  if (archive.state.enrollment &&
-      !is_feature_enabled(self, gossip::feature_id::enrollment)) {
-    promise.deliver(http::error_reply(
-        503, "failed to restore the snapshot: its agent CA requires the "
-             "enrollment feature (see 'praetor operator features')"));
+        503, "failed to restore the snapshot: its " + cause +
+                 " feature (see 'praetor operator features')"));
     return promise;
   }
   const auto& parts = self->state.parts;
