@@ -248,9 +248,10 @@ status acl_changer::operator()(const model::acl_auth_method_put& asked) {
       return bad_input("the Type field of an Auth Method is immutable");
     made.created = old->created;
   }
-  // Logs of earlier releases may have such a method, which they rejected.
-  bool is_oidc = made.type == model::oidc_method_type &&
-                 made.modified == model::by_current_rules;
+  // Logs of earlier releases may have such a method, which they rejected. It
+  // has no state key.
+  bool is_oidc =
+      made.type == model::oidc_method_type && !made.state_key.empty();
   if (made.type != "jwt" && made.type != "kubernetes" && !is_oidc)
     return invalid("Type should be one of: [jwt kubernetes]");
   auto ttl = made.max_token_ttl;

@@ -17,6 +17,15 @@ bool applies(storage::acl_table& table, const acl_change& change) {
   return static_cast<bool>(table.apply(table.changed() + 1, change, changes));
 }
 
+TEST_CASE("an oidc method in the log of an earlier release stays rejected") {
+  acl_auth_method method{
+      .name = "m", .type = "oidc", .modified = by_current_rules};
+  storage::acl_table table;
+  CHECK_FALSE(applies(table, {acl_auth_method_put{method, ""}}));
+  method.state_key = "key";
+  CHECK(applies(table, {acl_auth_method_put{method, ""}}));
+}
+
 TEST_CASE("ACL writes that older releases reject apply only behind the gate") {
   acl_auth_method_put method{
       {.name = "m", .type = "jwt", .max_token_ttl = 2 * token_ttl_max}, ""};
