@@ -16,13 +16,15 @@ std::vector<std::string> overridden_tags(const model::local_service& local,
   auto tags = known.tags;
   const auto& own = local.definition.service.tags;
   // A tag check may have been removed while the agent was stopped or cut off.
-  for (const auto& check : catalog.checks_of_node(known.node))
-    if (check->service_id == known.id ||
-        check->service_id == known.proxy->destination_id)
-      std::erase_if(tags, [&](const auto& tag) {
-        return model::has_added_tag(*check, tag) &&
-               std::ranges::find(own, tag) == own.end();
-      });
+  auto checks = catalog.checks_of_instance(known);
+  if (auto inherited = catalog.owner_of(known))
+    std::ranges::copy(catalog.checks_of_instance(*inherited),
+                      std::back_inserter(checks));
+  for (const auto& check : checks)
+    std::erase_if(tags, [&](const auto& tag) {
+      return model::has_added_tag(*check, tag) &&
+             std::ranges::find(own, tag) == own.end();
+    });
   return model::with_check_tags(std::move(tags), local.check_tags);
 }
 
