@@ -204,7 +204,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0xC453C40D875DB7F0ull);
+  CHECK(done.hash == 0xDD582F6BAF5CF535ull);
 }
 
 } // namespace node_hunt_test
