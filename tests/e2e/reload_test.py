@@ -8,7 +8,7 @@ import socket
 import ssl
 
 from cluster import Cluster, certificates
-from node import Node, check, contains, equal, is_closed, main, test, until
+from node import Node, check, contains, equal, is_closed, main, run, test, until
 
 ROOT = "5a1e0c3d-77aa-4b10-9c21-0d4e6f8a1b2c"
 AS_ROOT = {"X-Consul-Token": ROOT}
@@ -175,8 +175,11 @@ def auto_reload(binary, home):
 
 @test("auto_reload_config renews certificates but leaves verification alone")
 def auto_reload_tls(binary, home):
-    old, new = (certificates(binary, home / name)["server"] for name in "ab")
+    old = certificates(binary, home)["server"]
+    with contextlib.chdir(home):
+        run(binary, "tls", "cert", "create", "-server").ok()
     files = {key: old[key] for key in ("ca_file", "cert_file", "key_file")}
+    new = {key: files[key].replace("consul-0", "consul-1") for key in files}
     node = Node(binary, "-auto-reload-config", "-https-port=8501",
                 config={"tls": {"https": files}})
     node.define("z", {"tls": {"internal_rpc": {**files,
