@@ -32,6 +32,7 @@ REASON = "No path to datacenter"
 # The files that the examples read.
 FILES = {"web-policy.hcl": 'service "web" { policy = "write" }',
          "web-defaults.hcl": 'Kind = "service-defaults"\nName = "web"',
+         "app.hcl": 'service "{{.Name}}" { policy = "write" }',
          "web.hcl": 'service { name = "web" }',
          "legacy-rules.hcl": 'key "" { policy = "read" }',
          "app.json": '[{"key": "app/limit", "value": "MjU="}]',
@@ -126,6 +127,8 @@ def errors_keep_their_reason(binary, home):
     with failing_agent() as address:
         for path, words, text in leaf_examples(binary):
             if path == ("migrate", "host"):  # it acts on this machine's units
+                continue
+            if path[0] == "kubernetes":  # they use the admin socket of a pod
                 continue
             if "-http-addr" in text and path != ("acl", "translate-rules"):
                 if path == ("connect", "envoy"):  # do not start an Envoy

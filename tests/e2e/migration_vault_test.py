@@ -51,9 +51,9 @@ class Site(contextlib.ExitStack):
         self.writer = pool.submit(self.write, stopping)
 
     def launch_vault(self, host):
-        return Vault(host.home, {"storage": {"consul": {
-            "address": f"{host.address}:8500", "token": self.token,
-            "session_ttl": "10s", "lock_wait_time": "1s"}}})
+        return Vault(host.home, f"""storage "consul" {{
+            address = "{host.address}:8500", token = "{self.token}"
+            session_ttl = "10s", lock_wait_time = "1s" }}""")
 
     def start_vault(self, host):
         vault = self.enter_context(self.launch_vault(host))
