@@ -48,6 +48,7 @@ def schema():
     for value in ("server.replica=3", "server.replicas=2",
                   "server.config.leave_on_terminate=true"):
         contains(helm(f"template {chart()} --set={value}").err, "schema")
+    contains(helm(f"template 1st {chart()}").err, "begin with a letter")
     manifests = helm(f"template {chart()} --set=server.antiAffinity=required")
     contains(kubectl("apply --dry-run=server -o yaml -f -",
                      stdin=manifests.ok().out), "requiredDuringScheduling")
@@ -83,6 +84,20 @@ def installation():
         kubectl("delete secret/praetor-server-tokens cm/praetor-server-ca")
         release.upgrade("server.replicas=3")
         release.until_doctor_passes()
+
+
+@test("a mistyped setting stops one server, and can be rolled back")
+def mistyped_setting():
+    with namespace("typo"):
+        release = Release()
+        helm(f"upgrade praetor {chart()} --reuse-values "
+             "--set=server.config.log_levle=debug").ok()
+        wait("the error", lambda: "log_levle" in log_of("praetor-server-2"))
+        delete("pod/praetor-server-0 --grace-period=1")
+        wait("a quorum", lambda: release.http("PUT", "/v1/kv/a").status == 200)
+        helm("rollback praetor").ok()
+        until_ready("praetor-server", 3)
+        release.check_voters(3)
 
 
 @test("one upgrade can scale down and restart, and retired names can return")
@@ -161,7 +176,7 @@ def clients(binary, home):
         release = Release("client.enabled=true", "dns.clusterIP=198.51.100.5")
         token = release.cli("cluster token create -role=client -uses=1").strip()
         join = ("provider=k8s namespace=clients "
-                'label_selector="app.kubernetes.io/component=server"')
+                'label_selector="app.kubernetes.io/instance=praetor"')
         agent = address_of("service/praetor-client") + ":8501"
 
         def check_agents(name):

@@ -5,6 +5,9 @@
 {{- if not (contains "praetor" $name) }}
 {{- $name = print $name "-praetor" }}
 {{- end }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]*$" $name) }}
+{{- fail "the release name must begin with a letter and contain no dot" }}
+{{- end }}
 {{- if gt (len $name) 45 }}
 {{- fail "the release name is too long; use at most 37 characters" }}
 {{- end }}
@@ -85,7 +88,8 @@ securityContext:
 metadata:
   labels: {{- include "praetor.labels" . | nindent 4 }}
   annotations:
-    checksum/config: {{ include "praetor.config" . | sha256sum }}
+    # A ConfigMap would also give a bad setting to pods of the old revision.
+    {{- include "praetor.config" . | nindent 4 }}
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "praetor.pod" $ | nindent 2 }}
@@ -99,7 +103,12 @@ spec:
     - name: config
       projected:
         sources:
-          - configMap: {name: {{ include "praetor.name" $ }}-{{ last . }}}
+          - downwardAPI:
+              items:
+                {{- range list "chart.hcl" "values.json" }}
+                - path: {{ . }}
+                  fieldRef: {fieldPath: "metadata.annotations['{{ . }}']"}
+                {{- end }}
           {{- with $values.configSecret }}
           - secret: {name: {{ quote . }}}
           {{- end }}

@@ -1,10 +1,5 @@
 {{- if .Values.client.enabled }}
 {{- $client := list . "client" -}}
-apiVersion: v1
-kind: ConfigMap
-{{ include "praetor.metadata" $client }}
-data: {{- include "praetor.config" $client | nindent 2 }}
----
 apiVersion: apps/v1
 kind: DaemonSet
 {{ include "praetor.metadata" $client }}

@@ -1,10 +1,5 @@
 {{- $server := list . "server" }}
 {{- $name := print (include "praetor.name" .) "-server" -}}
-apiVersion: v1
-kind: ConfigMap
-{{ include "praetor.metadata" $server }}
-data: {{- include "praetor.config" $server | nindent 2 }}
----
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "praetor.metadata" $server }}
