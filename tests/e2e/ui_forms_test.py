@@ -61,7 +61,7 @@ def tokens(binary):
     tab.click_text("Tokens")
     tab.until_text("node: host-1", "tbody")
     node.put(f"/v1/kv/a?token={token['SecretID']}", "1")
-    see(node, "dc1/changes?kind=key", "deploy bot,")
+    see(node, "dc1/changes?kind=key", "“deploy bot”,")
     tab.click_text("Token set")
     tab.click_text("Log out")
     tab.until_text("You are not logged in")
