@@ -93,10 +93,11 @@ def mistyped_setting():
         helm(f"upgrade praetor {chart()} --reuse-values "
              "--set=server.config.log_levle=debug").ok()
         wait("the error", lambda: "log_levle" in log_of("praetor-server-2"))
-        old_address = address_of("pod/praetor-server-0")
-        delete("pod/praetor-server-0 --grace-period=1")
-        wait("a new pod", lambda: old_address not in [
-            pod["status"].get("podIP") for pod in pods().values()])
+        # A changed pod gets its volumes refreshed at once.
+        kubectl("annotate pod/praetor-server-0 refresh=now")
+        crash("praetor-server-0")
+        wait("the restart", lambda: get("pod/praetor-server-0")["status"][
+            "containerStatuses"][0]["restartCount"])
         wait("a quorum", lambda: release.http("PUT", "/v1/kv/a").status == 200)
         helm("rollback praetor").ok()
         until_ready("praetor-server", 3)
