@@ -21,7 +21,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
       },
       bytes.size()};
   constexpr log_index before_the_seed{13};
-  storage::consul_replay replay({});
+  storage::consul_replay replay({storage::state()});
   auto facts = storage::read_consul_log(
       file, before_the_seed, [&](log_index at, std::string_view command) {
         return replay.apply(at, command);

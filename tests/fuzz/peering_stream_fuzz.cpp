@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   using namespace praetor;
   std::string_view input(reinterpret_cast<const char*>(data), size);
   (void)http::decode_peering_token(http::encode_base64(input));
-  (void)peering::client_hello_size(input);
+  (void)praetor::peering::client_hello_size(input);
 
   storage::state state;
   auto store = [&](const model::peering_change& change) {
@@ -23,15 +23,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   };
   const model::peering record{"id", "peer"};
   store(model::peering_put{record});
-  peering::stream stream(record.id, {});
-  peering::frame_reader reader;
+  praetor::peering::stream stream(record.id, {});
+  praetor::peering::frame_reader reader;
   reader.append(input);
-  while (auto decoded = reader.next(peering::frame_bytes_max)) {
+  while (auto decoded = reader.next(praetor::peering::frame_bytes_max)) {
     auto& message = *decoded;
     if (!message)
       break;
-    if (auto* greeting = std::get_if<peering::hello>(&*message))
-      PRAETOR_ASSERT(!peering::admit(record, *greeting));
+    if (auto* greeting = std::get_if<praetor::peering::hello>(&*message))
+      PRAETOR_ASSERT(!praetor::peering::admit(record, *greeting));
     else if (!stream.receive(*message))
       break;
     if (auto* batch = stream.next_import()) {

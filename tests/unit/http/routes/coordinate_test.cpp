@@ -5,7 +5,7 @@ namespace coordinate_test {
 using namespace praetor;
 using namespace praetor::http;
 
-using tests::site;
+using http::tests::site;
 
 std::string body_with(const std::string& coordinate) {
   return R"({"Node":"n","Segment":"s","Coord":)" + coordinate + "}";

@@ -5,7 +5,7 @@ namespace event_test {
 using namespace praetor;
 using namespace praetor::http;
 
-using tests::site;
+using http::tests::site;
 
 TEST_CASE("an event is fired with its payload, its filters and a new id") {
   site here;
