@@ -39,7 +39,8 @@ if is_variable('sim_dep')
 endif
 
 ubsan = 'halt_on_error=1:abort_on_error=1:print_stacktrace=1'
-asan = 'halt_on_error=1:abort_on_error=1'
+# Stack frames on the heap would slow every call of unoptimized code.
+asan = 'halt_on_error=1:abort_on_error=1:detect_stack_use_after_return=0'
 lower_environment = environment({
   'ASAN_OPTIONS': asan,
   'UBSAN_OPTIONS': ubsan,
