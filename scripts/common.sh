@@ -71,7 +71,7 @@ configure() {
 }
 
 # A first build takes this many seconds of one core.
-first_build_seconds=1200
+first_build_seconds=1320
 # The largest unit takes the compiler so much memory.
 compiler_kib=2600000
 
