@@ -178,7 +178,7 @@ function result(view) {
     dns.error ? notice('care', 'DNS was not tested', dns.error) : dns_notice(dns),
     facts(['Kind', is_query ? 'prepared query' : 'service'],
       ['Service', wanted.Peer ? shown(wanted.Service) : link_to('services', wanted.Service)],
-      ['Peer', wanted.Peer && link_to('peers', wanted.Peer)],
+      ['Peer', wanted.Peer ? link_to('peers', wanted.Peer) : null],
       ['Tag', (wanted.Tags || []).join(', ')],
       ['Returned over HTTP', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
       dns.Code && ['DNS response', !dns.Enabled ? 'DNS is disabled on this agent'
