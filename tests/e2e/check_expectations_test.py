@@ -8,7 +8,9 @@ import json
 import socketserver
 import threading
 
+from advisories import ROOT, acl_settings, grant, start_with_acls
 from node import Node, contains, equal, main, run, test, until
+from ui_pages import look_at, see_with
 
 CHECK = "/v1/agent/check/register"
 SERVICE = "/v1/agent/service/register"
@@ -98,6 +100,43 @@ def responses(binary, home):
         node.cli("leave").ok()
         equal(node.wait(), 0)
         web.shutdown()
+
+
+@test("a client's result reaches the catalog and the UI, with ACLs")
+def through_client(binary, home):
+    root = start_with_acls(binary, "-server", "-bootstrap", "-node=server",
+                           data_dir=home / "server")
+    team = root.with_rules(grant("service", "web") + grant("node", "client"))
+    node = Node(binary, "-node=client", f"-retry-join={root.node.address}",
+                config={"ui": True, "acl": acl_settings(agent=team.token)},
+                data_dir=home / "client").start()
+
+    def until_output(text):
+        until(text, lambda: text in str(root.get("/v1/health/checks/web")))
+
+    # Without a change of status, new output reaches the catalog only later.
+    def until_passing():
+        until("the agent's check passes", lambda: "passing" in root.at(
+            node).http("GET", "/v1/agent/checks").text)
+        until_output("passing")
+
+    root.put("/v1/kv/state", b"ready")
+    team.at(node).put(SERVICE, {"Name": "web", "Check": {
+        "HTTP": f"http://{root.node.address}:8500/v1/kv/state?raw",
+        "Header": {"X-Consul-Token": [ROOT]}, "Interval": "1s",
+        "ExpectStatus": [200], **READY}})
+    until_passing()
+    snapshot = root.http("GET", "/v1/snapshot").ok().body
+    node.restart()
+    until_passing()
+    root.http("DELETE", "/v1/kv/state").ok()
+    until_output("ExpectStatus failed")
+    root.put("/v1/snapshot", snapshot)
+    until_passing()
+    root.put("/v1/kv/state", b"starting")
+    until_output("ExpectBody failed")
+    look_at(see_with(ROOT, node, "dc1/services/web", "ExpectBody failed"),
+            "expectation")
 
 
 @test("fields that cannot take effect are rejected by name")
