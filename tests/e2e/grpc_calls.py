@@ -5,6 +5,7 @@ import collections
 import struct
 
 from builds import SOURCES, go_build
+from link import varint
 from node import check, equal, receive, run
 from xds_stream import (
     DATA,
@@ -41,12 +42,6 @@ def make_csr(names, key=("ec", "-pkeyopt", "ec_paramgen_curve:P-256")):
                "-subj", "/CN=server.dc1.consul", "-addext",
                f"subjectAltName={names}").ok().out
     return text[text.index("-----BEGIN CERTIFICATE REQUEST"):]
-
-
-def varint(number):
-    if number < 128:
-        return bytes([number])
-    return bytes([number & 127 | 128]) + varint(number >> 7)
 
 
 def encode(value):
