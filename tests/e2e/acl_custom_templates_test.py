@@ -51,6 +51,13 @@ def start_client(binary, home, peer):
         data_dir=home / "client")
 
 
+@test("an unknown template name is a bad request")
+def unknown_name(binary):
+    response = start_with_acls(binary).http("GET", PATH, headers=AS_ROOT)
+    equal((response.status, response.text),
+          (400, "Bad request: Invalid templated policy Name: app"))
+
+
 @test("an update reaches followers, client agents and blocking queries")
 def updates(binary, home):
     cluster = Cluster(binary, home, config={"acl": ACL})
