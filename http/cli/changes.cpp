@@ -115,7 +115,7 @@ public:
         if (!has_begun_)
           return got ? refuse(*got)
                      : c_.refuse("Error querying Consul agent", got);
-        note_loss(got ? client::unexpected(*got).text : got.failure().text);
+        note_loss(got ? client::explained(*got).text : got.failure().text);
         std::this_thread::sleep_for(pause_when_lost);
       } else if (got->status == 410 && since_ != long_ago) {
         c_.refuse("Some changes were missed: the change history no longer "
@@ -158,7 +158,7 @@ private:
       return c_.refuse("Failed to read the change history: this agent's "
                        "version does not support it; upgrade the agent");
     return c_.refuse("Error querying Consul agent: " +
-                     client::unexpected(got).text);
+                     client::explained(got).text);
   }
 
   // Without a leader, or while it starts, an agent answers with such a status.

@@ -277,6 +277,22 @@ error unexpected(const response& got) {
                   got.body + ")");
 }
 
+std::string explanation_of(const response& got) {
+  constexpr std::string_view forwarded = "rpc error making call: ";
+  auto text = trimmed(got.body);
+  while (text.starts_with(forwarded))
+    text.remove_prefix(forwarded.size());
+  return printable(text);
+}
+
+error explained(const response& got) {
+  auto text = explanation_of(got);
+  if (text.empty() || got.status == 403)
+    return unexpected(got);
+  return fail(errc::conflict,
+              text + " (status " + std::to_string(got.status) + ")");
+}
+
 api_response to_api_response(result<response> received) {
   if (!received)
     return {.body = received.failure().text};

@@ -84,6 +84,13 @@ private:
 /// "Unexpected response code: N (BODY)".
 error unexpected(const response& got);
 
+/// The printable body of an error response, without the marks of forwarding.
+std::string explanation_of(const response& got);
+
+/// "EXPLANATION (status N)", for commands that Consul lacks. An ACL denial
+/// reads the same in all commands, so it has the form of `unexpected`.
+error explained(const response& got);
+
 api_response to_api_response(result<response> received);
 
 /// Escaping as Go's net/url does it.

@@ -19,6 +19,12 @@ inline result<boost::json::value> json_body(const result<response>& got) {
   return got->status == 200 ? parse_json(got->body) : unexpected(*got);
 }
 
+/// As json_body, but the error is that of `explained`.
+inline result<boost::json::value>
+json_or_explanation(const result<response>& got) {
+  return got && got->status != 200 ? explained(*got) : json_body(got);
+}
+
 /// As json_body, but the status 404 yields `absent`.
 inline result<boost::json::value> json_body_or(const result<response>& got,
                                                boost::json::value absent) {

@@ -3,6 +3,7 @@
 #include "http/cli/acl/acl.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "http/client/json.hpp"
 #include "protocol/health/wording.hpp"
 #include "protocol/model/acl/denial.hpp"
 
@@ -66,7 +67,7 @@ fetch_acl_decision(const client::client& api,
       return id.failure();
     request.add_unless_empty("accessor", *id);
   }
-  return fetch(api, request);
+  return client::json_or_explanation(api.call(request));
 }
 
 } // namespace

@@ -4,6 +4,7 @@
 #include "http/cli/acl/template_flags.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "http/client/json.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -62,7 +63,8 @@ int write_custom_template(call& c, bool is_update) {
       is_update ? named_template_path + name : "/v1/acl/templated-policy";
   json::object body{{"TemplateName", name}};
   if (is_update) {
-    auto stored = fetch(*api, api->write("GET", path));
+    auto stored =
+        client::json_or_explanation(api->call(api->write("GET", path)));
     if (!stored)
       return c.refuse("Error reading templated policy " + health::quote(name),
                       stored);
@@ -78,7 +80,7 @@ int write_custom_template(call& c, bool is_update) {
   }
   auto request = api->write("PUT", path);
   request.body = compact(body);
-  auto saved = fetch(*api, request);
+  auto saved = client::json_or_explanation(api->call(request));
   if (!saved)
     return c.refuse("Error writing templated policy " + health::quote(name),
                     saved);
@@ -103,8 +105,8 @@ int acl_template_delete(call& c) {
     return api.exit_code();
   // The API also confirms the deletion of a misspelled name.
   for (const char* verb : {"GET", "DELETE"})
-    if (auto response =
-            fetch(*api, api->write(verb, named_template_path + name));
+    if (auto response = client::json_or_explanation(
+            api->call(api->write(verb, named_template_path + name)));
         !response)
       return c.refuse("Error deleting templated policy " + health::quote(name),
                       response);

@@ -31,10 +31,7 @@ cluster_response(const client::client& api,
                                    "of praetor, and lacks this command");
   if (text.empty())
     return client::unexpected(*response);
-  constexpr std::string_view forwarded = "rpc error making call: ";
-  while (text.starts_with(forwarded))
-    text.remove_prefix(forwarded.size());
-  auto reason = printable(text);
+  auto reason = client::explanation_of(*response);
   if (response->status == 403 && api.how().token.empty() &&
       api.how().admin_token.empty())
     reason += "\nRun the command on a server, as root or as the owner of its "

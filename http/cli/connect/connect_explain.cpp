@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/proxy_engine.hpp"
 #include "http/cli/text.hpp"
+#include "http/client/json.hpp"
 #include "http/xds/inquiry.hpp"
 #include "http/xds/jwt/requirement.hpp"
 #include "http/xds/responses.hpp"
@@ -192,8 +193,8 @@ int connect_explain(call& c) {
   }
   auto ask = api->read("/v1/connect/intentions/match");
   ask.query.insert(ask.query.end(), {{"by", "destination"}, {"name", target}});
-  auto got = api->call_ok(ask);
-  auto found = got ? parse_json(got->body) : got.failure();
+  auto got = api->call(ask);
+  auto found = client::json_or_explanation(got);
   if (!found) {
     c.refuse("Error reading the intentions: " + found.failure().text);
     return not_explained;

@@ -5,6 +5,7 @@
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/cli/kv/line_diff.hpp"
 #include "http/cli/text.hpp"
+#include "http/client/json.hpp"
 #include "http/options.hpp"
 
 #include <boost/json.hpp>
@@ -20,18 +21,6 @@ constexpr const char* no_answer = "Error querying Consul agent: ";
 // Such an agent answers with what there is now.
 constexpr const char* no_versions =
     "this agent's version does not support key history; upgrade the agent";
-
-/// The server's explanation, or nothing if the status is another kind of error.
-std::string restore_refusal(const client::response& response) {
-  const auto status = response.status;
-  if (status != 400 && status != 409 && status != 410 && status != 413)
-    return {};
-  constexpr std::string_view forwarded = "rpc error making call: ";
-  std::string_view text = response.body;
-  while (text.starts_with(forwarded))
-    text.remove_prefix(forwarded.size());
-  return printable(text) + " (status " + std::to_string(status) + ")";
-}
 
 // -- kv diff ------------------------------------------------------------------
 
@@ -64,7 +53,10 @@ result<values> fetch_values(const client::client& api, const version_name& of,
   auto ask = for_any_key(api.read("/v1/kv/" + of.key));
   ask.add_unless_empty("at", of.index);
   ask.add_if(recurse, "recurse");
-  auto entries = client::json_body_or(api.call(ask), json::array());
+  auto response = api.call(ask);
+  if (response && response->status == 404)
+    return values();
+  auto entries = client::json_or_explanation(response);
   if (!entries)
     return entries.failure();
   values found;
@@ -217,7 +209,7 @@ int kv_history(call& c) {
   auto key = plain_key(c.arguments()[0]);
   auto ask = for_any_key(api->read("/v1/kv/" + key));
   ask.query.emplace_back("history", "");
-  auto got = fetch(*api, ask);
+  auto got = client::json_or_explanation(api->call(ask));
   if (!got)
     return c.refuse(no_answer + got.failure().text);
   for (const auto& one : items_of(*got))
@@ -285,11 +277,9 @@ int kv_restore(call& c) {
     return c.refuse("Error! Did not restore " + printable(key) + ": " + why);
   };
   auto got = api->call(options.request(*api, key));
-  if (auto reason = got ? restore_refusal(*got) : ""; !reason.empty())
-    return failed(reason);
   if (got && got->status == 404)
     return failed(no_versions);
-  auto done = client::json_body(got);
+  auto done = client::json_or_explanation(got);
   return done ? say_restored(c, options, *done) : failed(done.failure().text);
 }
 

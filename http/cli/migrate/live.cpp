@@ -43,12 +43,8 @@ result<json::value> fetch_migration(const client::client& api,
                 "this agent has no migration API, so it probably runs "
                 "Consul; set -http-addr to a praetor agent");
   if (response->status != 409 && response->status != 500)
-    return client::unexpected(*response);
-  constexpr std::string_view forwarded = "rpc error making call: ";
-  std::string_view text = response->body;
-  while (text.starts_with(forwarded))
-    text.remove_prefix(forwarded.size());
-  return fail(errc::conflict, printable(text));
+    return client::explained(*response);
+  return fail(errc::conflict, client::explanation_of(*response));
 }
 
 result<json::value> send_migration_step(const client::client& api,

@@ -127,8 +127,14 @@ result<client::response> upload_snapshot(const client::client& api,
     }
     return *size;
   };
-  auto response = api.call_ok(request);
-  return read ? response : read.failure();
+  auto response = api.call(request);
+  if (!read)
+    return read.failure();
+  if (!response || response->status == 200)
+    return response;
+  // Scripts for Consul may match the error of a full restore.
+  return request.path == "/v1/snapshot" ? client::unexpected(*response)
+                                        : client::explained(*response);
 }
 
 } // namespace praetor::http::cli
