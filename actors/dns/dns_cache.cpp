@@ -3,6 +3,7 @@
 #include "dns/recursion.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/bytes.hpp"
+
 #include <algorithm>
 
 namespace praetor::actors {

@@ -332,8 +332,19 @@ const bj::value* find_claim(const bj::value& claims, std::string_view name) {
   return claims.find_pointer(name, none);
 }
 
-result<model::acl_identity> identity_of(const jwt_settings& by,
-                                        const bj::value& claims) {
+} // namespace
+
+result<jwt_settings> read_jwt_settings(std::string_view config_json) {
+  return config_reader().read(config_json);
+}
+
+bj::value unverified_claims(std::string_view token) {
+  auto parsed = parse_token(token);
+  return parsed ? std::move(parsed->claims) : bj::value();
+}
+
+result<model::acl_identity> map_claims(const jwt_settings& by,
+                                       const bj::value& claims) {
   model::acl_identity out;
   for (auto& [claim, name] : by.claims) {
     auto* found = find_claim(claims, claim);
@@ -368,22 +379,6 @@ result<model::acl_identity> identity_of(const jwt_settings& by,
   return out;
 }
 
-} // namespace
-
-result<jwt_settings> read_jwt_settings(std::string_view config_json) {
-  return config_reader().read(config_json);
-}
-
-bj::value unverified_claims(std::string_view token) {
-  auto parsed = parse_token(token);
-  return parsed ? std::move(parsed->claims) : bj::value();
-}
-
-result<model::acl_identity> map_claims(const jwt_settings& by,
-                                       const bj::value& claims) {
-  return identity_of(by, claims);
-}
-
 status check_jwt_form(std::string_view token) {
   auto parsed = parse_token(token);
   return parsed ? status() : parsed.failure();
@@ -413,7 +408,7 @@ result<model::acl_identity> check_jwt(const jwt_settings& by,
     return refuse(fault);
   if (auto fault = time_fault(by, parsed->claims, now); !fault.empty())
     return refuse(fault);
-  return identity_of(by, parsed->claims);
+  return map_claims(by, parsed->claims);
 }
 
 } // namespace praetor::http

@@ -2,6 +2,7 @@
 
 #include "http/json/base64.hpp"
 #include "protocol/base/bytes.hpp"
+#include "protocol/model/acl/denial.hpp"
 
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
@@ -64,8 +65,8 @@ result<oidc_login> verify_oidc_state(const model::acl_auth_method& method,
                                      std::string_view client_nonce,
                                      wall_ns now) {
   auto invalid =
-      fail(errc::denied, "Permission denied: Expired or missing OAuth state, "
-                         "or wrong ClientNonce; start the login again");
+      model::permission_denied("Expired or missing OAuth state, "
+                               "or wrong ClientNonce; start the login again");
   auto bytes = decode_base64url(encoded);
   if (!bytes)
     return invalid;

@@ -4,6 +4,7 @@
 #include "http/doctor/features.hpp"
 #include "http/json/members.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/health/diagnosis.hpp"
 
 #include <algorithm>
 #include <array>
@@ -41,24 +42,17 @@ bool has_secret_command(const boost::json::value& entry) {
 std::string matching_entries(const api_reader& api,
                              std::initializer_list<std::string> kinds,
                              bool (*matches)(const boost::json::value&)) {
-  constexpr std::size_t names_max = 10;
-  std::string names;
-  std::size_t count = 0;
+  std::vector<std::string> names;
   for (const auto& kind : kinds) {
     // An older release rejects the kinds that it cannot store.
     const auto entries = client::json_body(api("/v1/config/" + kind));
     if (!entries)
       continue;
     for (const auto& entry : items_of(*entries))
-      if (matches(entry) && ++count <= names_max)
-        names.append(count > 1 ? ", " : "")
-            .append(kind)
-            .append("/")
-            .append(printable(text_of(entry, "Name")));
+      if (matches(entry))
+        names.push_back(kind + "/" + printable(text_of(entry, "Name")));
   }
-  if (count > names_max)
-    names += " and " + std::to_string(count - names_max) + " more";
-  return names;
+  return health::listed(names);
 }
 
 } // namespace

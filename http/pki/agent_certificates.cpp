@@ -1,6 +1,5 @@
 #include "http/pki/agent_certificates.hpp"
 
-#include "http/pem_password.hpp"
 #include "http/pki/maker.hpp"
 #include "http/pki/mesh_certificates.hpp"
 #include "http/uri.hpp"
@@ -21,13 +20,6 @@ constexpr std::size_t dns_name_max = 253; // RFC 1035, section 2.3.4
 // How the SPIFFE ids of client agents begin, after the trust domain.
 constexpr std::string_view client_agent_path = "/agent/client/";
 
-struct request_deleter {
-  void operator()(X509_REQ* x) const { X509_REQ_free(x); }
-  void operator()(BIO* x) const { BIO_free(x); }
-};
-template <class T>
-using owned = std::unique_ptr<T, request_deleter>;
-
 bool is_dns_name(std::string_view name) {
   return !name.empty() && name.size() <= dns_name_max &&
          consists_of(name, "-._*");
@@ -43,13 +35,6 @@ bool has_spiffe_path(X509& certificate, Test wanted) {
     auto path = uri.find('/', scheme.size());
     return path != uri.npos && wanted(uri.substr(path));
   });
-}
-
-owned<X509_REQ> parse_signing_request(const std::string& pem) {
-  owned<BIO> in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-  return owned<X509_REQ>(
-      in ? PEM_read_bio_X509_REQ(in.get(), nullptr, no_pem_password, nullptr)
-         : nullptr);
 }
 
 } // namespace
@@ -75,7 +60,7 @@ result<private_key_ptr> requested_key(const std::string& pem) {
 
 result<signing_request> make_signing_request() {
   private_key_ptr key(EVP_EC_gen("P-256"));
-  owned<X509_REQ> made(X509_REQ_new());
+  signing_request_ptr made(X509_REQ_new());
   bool good = key && made &&
               X509_REQ_set_version(made.get(), X509_REQ_VERSION_1) == 1 &&
               X509_REQ_set_pubkey(made.get(), key.get()) == 1 &&

@@ -1,12 +1,10 @@
 #include "http/pki/leaf_csr.hpp"
 
-#include "http/pem_password.hpp"
 #include "http/pki/maker.hpp"
 #include "http/uri.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
 
 #include <openssl/err.h>
-#include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
 namespace praetor::http {
@@ -59,13 +57,7 @@ result<leaf_csr> describe_leaf_csr(X509_REQ& request) {
 } // namespace
 
 result<leaf_csr> read_leaf_csr(const std::string& pem) {
-  const std::unique_ptr<BIO, decltype(&BIO_free)> input(
-      BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
-  const std::unique_ptr<X509_REQ, decltype(&X509_REQ_free)> request(
-      input ? PEM_read_bio_X509_REQ(input.get(), nullptr, no_pem_password,
-                                    nullptr)
-            : nullptr,
-      &X509_REQ_free);
+  const auto request = parse_signing_request(pem);
   auto csr = request ? describe_leaf_csr(*request)
                      : bad_input("the CSR is not a PEM certificate request");
   ERR_clear_error();

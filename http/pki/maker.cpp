@@ -1,5 +1,7 @@
 #include "http/pki/maker.hpp"
 
+#include "http/pem_password.hpp"
+
 #include <openssl/bn.h>
 #include <openssl/ec.h>
 #include <openssl/err.h>
@@ -151,6 +153,15 @@ result<issued_pair> certificate_maker::sign(X509* issuer, EVP_PKEY* by) {
   if (!good_)
     return failed();
   return issued_pair{to_pem(one()), to_pem(key())};
+}
+
+signing_request_ptr parse_signing_request(const std::string& pem) {
+  const std::unique_ptr<BIO, decltype(&BIO_free)> input(
+      BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
+  if (!input)
+    return nullptr;
+  return signing_request_ptr(
+      PEM_read_bio_X509_REQ(input.get(), nullptr, no_pem_password, nullptr));
 }
 
 } // namespace praetor::http

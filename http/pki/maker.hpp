@@ -5,6 +5,8 @@
 
 #include "http/pki/issue.hpp"
 
+#include <openssl/x509.h>
+
 namespace praetor::http {
 
 /// An extension in the syntax of OpenSSL's configuration, by its NID.
@@ -57,5 +59,13 @@ private:
 std::string to_pem(X509* certificate);
 std::string to_pem(X509_REQ* request);
 std::string to_pem(EVP_PKEY* key);
+
+struct signing_request_deleter {
+  void operator()(X509_REQ* request) const { X509_REQ_free(request); }
+};
+using signing_request_ptr = std::unique_ptr<X509_REQ, signing_request_deleter>;
+
+/// Null if the text has no PEM certificate request.
+signing_request_ptr parse_signing_request(const std::string& pem);
 
 } // namespace praetor::http

@@ -132,7 +132,7 @@ packed_variables(const std::optional<template_variables>& variables) {
 
 template_variables unpacked_variables(std::string_view packed) {
   auto parts = split_on(packed, packed_variable_mark);
-  template_variables variables{parts.empty() ? "" : parts.front()};
+  template_variables variables{parts.front()};
   for (std::size_t i = 1; i + 1 < parts.size(); i += 2)
     variables.others[parts[i]] = parts[i + 1];
   return variables;
