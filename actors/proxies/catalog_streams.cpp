@@ -1,6 +1,7 @@
 #include "actors/proxies/catalog_streams.hpp"
 
 #include "actors/proxies/stream.hpp"
+#include "http/records/mesh/escape_hatches.hpp"
 #include "http/xds/sharing.hpp"
 #include "protocol/model/acl/denial.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
@@ -38,6 +39,14 @@ constexpr job_kind xds_token_job{
     .level = health::severity::error,
     .expiry = std::chrono::seconds(45),
     .must_recur = true};
+
+constexpr job_kind xds_escape_hatch_job{
+    .name = "xds-escape-hatch",
+    .problem = "A proxy without an agent gets no configuration",
+    .advice = "Register the proxy without its escape hatches.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = std::chrono::seconds(45)};
 
 constexpr job_kind xds_balance_job{
     .name = "xds-balance",
@@ -173,9 +182,18 @@ bool catalog_streams::authorize(stream& open) {
   else if (const auto& proxy = open.record)
     allowed = require_stored(*rights, resource::service, served_service(*proxy),
                              access::write, "the service of this proxy");
-  if (!allowed)
+  if (!allowed) {
     deny(open, http::grpc_code::permission_denied, allowed.failure());
-  return static_cast<bool>(allowed);
+    return false;
+  }
+  if (open.record && http::has_escape_hatch(*open.record->proxy)) {
+    jobs_->fail(xds_escape_hatch_job,
+                open.name + ": " + http::catalog_escape_hatch_text);
+    close(open.key, http::grpc_code::invalid_argument,
+          http::catalog_escape_hatch_text);
+    return false;
+  }
+  return true;
 }
 
 bool catalog_streams::admit(stream& open) {

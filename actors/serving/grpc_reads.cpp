@@ -3,6 +3,7 @@
 
 #include "actors/serving/execution.hpp"
 #include "http/grpc/messages.hpp"
+#include "http/records/mesh/escape_hatches.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
 namespace praetor::actors {
@@ -40,6 +41,8 @@ http::rendered_ptr read_bootstrap_params(const serving_parts& with,
                                  model::access::read, "this proxy");
         !ok)
       return http::error_reply(403, ok.failure().text);
+  if (who && http::has_escape_hatch(*instance->proxy))
+    return http::error_reply(400, http::catalog_escape_hatch_text);
   auto response = std::make_shared<http::rendered>();
   response->content_type = "application/octet-stream";
   response->body =

@@ -117,6 +117,24 @@ def permissions(binary, home):
     fleet.expect_status(PERMISSION_DENIED, web)
 
 
+@test("with ACLs, a registration cannot hand raw configuration to Envoy")
+def escape_hatches(binary):
+    server, fleet = start(binary)
+    pod = fleet.connect(web_pod(server, 1), server)
+    fleet.expect(SECRET, "PRIVATE KEY", pod)
+    hatch = {"envoy_local_cluster_json": '{"name": "raw"}'}
+    later = fleet.connect(web_pod(server, 1, Config=hatch), server)
+    fleet.expect_status(INVALID_ARGUMENT, pod, later)
+    check(not any(later.resources.values()), "it got no resources")
+    path = f"/v1/internal/grpc/bootstrap-params?node={NODE}&proxy-id=web-1"
+    equal(server.http("GET", path, headers=ROOT).status, 400)
+    until("the finding",
+          lambda: f"{NODE}/web-1" in server.cli("doctor", "-token=root").out)
+    define(server, "proxy-defaults", "global", Config=hatch)
+    fleet.expect(CLUSTER, "raw", fleet.connect(web_pod(server, 1), server))
+    server.http("GET", path, headers=ROOT).ok()
+
+
 @test("replicas share a plan, which outlives the token that started it")
 def sharing(binary):
     server, fleet = start(binary)

@@ -11,4 +11,12 @@ namespace praetor::http {
 /// extension counts as one.
 bool has_escape_hatch(const model::service_proxy& proxy);
 
+/// The catalog accepts escape hatches without mesh:write, because agents
+/// synchronize those of their files. With ACLs, servers therefore configure no
+/// proxy from such a record.
+inline constexpr const char* catalog_escape_hatch_text =
+    "with ACLs, a proxy without an agent cannot have envoy_*_json settings or "
+    "Lua scripts in its registration; move them to proxy-defaults or "
+    "service-defaults";
+
 } // namespace praetor::http
