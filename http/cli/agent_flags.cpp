@@ -148,9 +148,9 @@ constexpr agent_flag agent_flag_table[] = {
     {"rejoin", value_type::boolean, "rejoin_after_leave",
      "Rejoin the cluster at startup even if the agent left it earlier."},
     {"retry-interval", value_type::string, "retry_interval",
-     "Time between join attempts. Defaults to 30s."},
+     "Maximum delay between join attempts. Defaults to 30s."},
     {"retry-interval-wan", value_type::string, "retry_interval_wan",
-     "Time between WAN join attempts. Defaults to 30s."},
+     "Maximum delay between WAN join attempts. Defaults to 30s."},
     {"retry-join", value_type::list, "retry_join",
      "Address of an agent to join, with retries until the join succeeds. "
      "Repeatable."},

@@ -142,7 +142,7 @@ constexpr parameter parameters[] = {
      "15m or 1d)"},
     {"snapshot", "flag", "Begin with the current state, followed by changes"},
     {"source", "string", "The name of the source service"},
-    {"source-type", "string", "consul"},
+    {"source-type", "string", "The type of the source, which must be consul"},
     {"sort", "string",
      "With paged, the column to sort by; a leading minus reverses the order"},
     {"stale", "flag", "Allow any server to respond, possibly with stale data"},
@@ -178,7 +178,7 @@ constexpr status_text common_failures[] = {
      "The agent cannot serve the request now, or a health check is critical"},
 };
 constexpr status_text own_failures[] = {
-    {"401", "ACLs are disabled"},
+    {"401", "ACLs are disabled, or a logout has no token"},
     {"404", "The resource does not exist"},
     {"409", "A conflict prevented the change; the body gives the reason"},
     {"410", "The change history no longer reaches back to the requested index "

@@ -35,7 +35,7 @@ int join_token_create(call& c) {
   c.flags.text("description", description, "Description of the token.");
   c.flags.texts("address", addresses,
                 "Server to contact, as HOST, HOST:RPC_PORT or cloud auto-join "
-                "settings. Repeatable. Defaults to the current servers.");
+                "settings. Defaults to the current servers.");
   if (auto code = c.parse())
     return *code;
   if (auto excess = c.excess(0); !excess.empty())

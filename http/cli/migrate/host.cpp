@@ -26,10 +26,10 @@ void declare_move_flags(flag_set& flags, host_move_options& options,
              "on the PATH.");
   flags.texts("join", options.servers,
               "The gossip address of a praetor agent, if Consul's catalog does "
-              "not lead to one. Can be repeated.");
+              "not lead to one.");
   flags.texts("skip-check", options.skipped_checks,
               "Continue even if this check fails: " +
-                  join_with(optional_checks, ", ") + ". Can be repeated.");
+                  join_with(optional_checks, ", ") + ".");
 }
 
 } // namespace

@@ -315,7 +315,8 @@ int autopilot_set_config(call& c) {
   std::optional<bool> cleanup;
   std::optional<bool> no_migration;
   c.flags.boolean("cleanup-dead-servers", cleanup,
-                  "Remove dead servers automatically when new servers join.");
+                  "Remove a failed server after about ten seconds, if the "
+                  "remaining servers are a majority.");
   c.flags.boolean("disable-upgrade-migration", no_migration,
                   "Enable new features as soon as all servers are upgraded, "
                   "instead of 24 hours later.");
