@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A failed command gives the cause in terms that its user can act on."""
 
-from node import Node, check, contains, main, run, test
+from node import Node, check, contains, main, run, test, until
 
 UNKNOWN = "0b0b0b0b-1111-4222-8333-444444444444"
 
@@ -30,6 +30,25 @@ def origins(binary, home):
 def refused_restore(binary):
     contains(Node(binary).start().cli("kv", "restore", "-at=9999", "a").err,
              "Did not restore a: index 9999 is greater")
+
+
+@test("commands that Consul lacks put the status after the explanation")
+def explanations(binary, home):
+    node = Node(binary, config={"acl": {"enabled": True, "tokens": {
+        "initial_management": "root", "default": "root"}}}).start()
+    archive = home / "a.snap"
+    until("a snapshot", lambda: node.cli("snapshot", "save", archive).code == 0)
+    for command in (
+            f"snapshot restore -only=typo {archive}",
+            "kv history -datacenter=typo a",
+            "changes -kind=typo",
+            "acl templated-policy create -name=builtin/own -rules=x"):
+        printed = node.cli(*command.split()).err
+        contains(printed, "(status ", command)
+        check("Unexpected" not in printed, printed)
+    archive.write_text("not a snapshot")
+    contains(node.cli("snapshot", "restore", archive).err,
+             "Unexpected response code: 500")
 
 
 if __name__ == "__main__":
