@@ -128,10 +128,8 @@ foreach unit : units
     elif is_instrumented
       # One process for all files would finish long after the other tests.
       foreach file : unit_sources
-        # The hunts choose their own number of seeds under sanitizers.
-        sweeps = file.endswith('_hunt_test.cpp') ? [] : ['--short-sweeps']
         test('sim_' + fs.stem(file), unit_exe, env: actors_environment,
-          args: ['--source-file=*/' + fs.name(file)] + sweeps,
+          args: ['--source-file=*/' + fs.name(file), '--short-sweeps'],
           suite: ['unit', 'sim'], priority: 1, timeout: 2400)
       endforeach
     else

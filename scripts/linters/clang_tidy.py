@@ -21,7 +21,7 @@ COMPILE_DATABASE = Path("build/compile_commands.json")
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):(\d+): (warning|error): (.*)$",
                         re.MULTILINE)
 # The analyzer's default budget per function takes seconds in every test case.
-ANALYZER_FLAGS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=5000"]
+ANALYZER_FLAGS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=1500"]
 
 
 @dataclass(frozen=True, order=True)

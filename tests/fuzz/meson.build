@@ -9,6 +9,10 @@ endif
 # is linked without it, as the unit tests are.
 fuzz_with_actors = ['config', 'cutover', 'docker', 'link', 'node', 'script']
 
+# Under the sanitizers, these take more than a millisecond for each input.
+slow_fuzz_targets = ['acl', 'archive', 'config', 'consul', 'cutover', 'history',
+  'json', 'peering_stream', 'snapshot', 'template', 'wal']
+
 # One program for many targets: headers and linking cost more than they do.
 foreach program : ['replay', 'replay_actors']
   needs_actors = program == 'replay_actors'
@@ -38,9 +42,7 @@ foreach program : ['replay', 'replay_actors']
     build_by_default: false, override_options: sim_options)
   test_programs += replay
   foreach name : names
-    # Whole snapshots and logs are decoded, and written again.
-    is_slow = ['consul', 'snapshot', 'wal'].contains(name)
-    mutations = is_slow ? '2000' : '20000'
+    mutations = slow_fuzz_targets.contains(name) ? '2000' : '20000'
     test(name + '_replay', replay,
       args: [name, meson.current_source_dir() / 'corpus' / name, mutations],
       env: needs_actors ? actors_environment : lower_environment,

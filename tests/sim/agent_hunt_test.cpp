@@ -577,11 +577,7 @@ private:
 };
 
 /// Takes a few seconds on one slow core.
-#if defined(__SANITIZE_ADDRESS__)
-constexpr std::uint64_t seeds_by_default = 200;
-#else
 constexpr std::uint64_t seeds_by_default = 2000;
-#endif
 
 TEST_CASE("no storm parts an agent and its catalogue for long") {
   auto first = tests::seed();

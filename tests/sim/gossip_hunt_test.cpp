@@ -67,7 +67,7 @@ TEST_SUITE("gossip hunt") {
   }
 
   TEST_CASE("whatever happens to a pool, it keeps its invariants and settles") {
-    for (std::uint64_t run = 0; run < 30; ++run) {
+    for (std::uint64_t run = 0; run < tests::sweep_size(30); ++run) {
       prng chance(tests::seed() + 100 + run);
       gossip_world world(gossip::lan_settings(), chance.next());
       world.keeps_events = false;
