@@ -102,7 +102,7 @@ def check_architecture(root, machine):
 @test("each package names the commit and runs on its architecture")
 def architectures(binary, home):
     need("qemu-aarch64")
-    _, commit = identity(binary)
+    version, commit = identity(binary)
     for machine, name in ARCHITECTURES.items():
         for kind in "image", "image-shell":
             archive = artifact(binary, f"*-{kind}-{name}.tar")
@@ -119,7 +119,7 @@ def architectures(binary, home):
                 f"rpm --dbpath {home}/rpm -qpiR {rpm}",
                 "glibc >= 2.28",
             ),
-            (f"tar -xf {tar}; cat praetor-*/share/praetor/VERSION", ""),
+            (f"tar -xf {tar}; cat praetor-*/share/praetor/VERSION", version),
         ):
             description = shell(home / machine, script)
             contains(description, commit)
