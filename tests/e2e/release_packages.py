@@ -214,6 +214,20 @@ def tar_installation(binary):
     check_installation(binary, "tar")
 
 
+@test("tar: a full disk or a foreign binary stops the installer early")
+def tar_guards(binary):
+    install = "praetor-*/share/praetor/install.sh"
+    with installed(binary, "tar") as machine:
+        small = "mount -t tmpfs -o size=1m none /usr/local"
+        full = machine.run(f"unshare -m sh -c '{small} && {install}'")
+        contains(full.err, "KiB of free space")
+        # Byte 18 of an ELF file names the architecture; 0 is none.
+        machine.run("dd if=/dev/zero of=$(echo praetor-*/bin/praetor) bs=1 "
+                    "seek=18 count=1 conv=notrunc").ok()
+        contains(machine.run(install).err, "Exec format error")
+        machine.run("praetor version").ok()
+
+
 def check_image_cluster(root, config):
     command = [*config["Entrypoint"], "cluster"]
     init = [*command, "init", "-foreground", "-bind=127.0.0.1", "-node=first"]
