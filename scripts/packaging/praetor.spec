@@ -43,6 +43,9 @@ Installs /usr/bin/consul for existing scripts.
 mkdir -p "%{buildroot}"
 cp -a "%{tree}/." "%{buildroot}"
 ln -s praetor "%{buildroot}/usr/bin/consul"
+# Minimal systems install no documentation, but they do install licences.
+install -D -m 644 -t "%{buildroot}/usr/share/licenses/praetor" \
+  "%{tree}/usr/share/doc/praetor/NOTICES"
 
 %pre
 getent group praetor >/dev/null || groupadd --system praetor
@@ -78,6 +81,7 @@ fi
 /usr/share/bash-completion/completions/praetor
 /usr/share/doc/praetor
 /usr/share/fish/vendor_completions.d/praetor.fish
+%license /usr/share/licenses/praetor
 /usr/share/man/man?/*
 /usr/share/praetor
 /usr/share/zsh/site-functions/_praetor

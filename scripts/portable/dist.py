@@ -19,14 +19,15 @@ SHARED = {
     "openssl": ["libcrypto.so.3", "libssl.so.3"],
     "yaml": ["libyaml-0.so.2"],
 }
-# The Debian package and the license of each library that is in the binary.
+# The Debian package, its source package and the license of each library that
+# is in the binary. Vulnerability scanners look up the source package.
 STATIC = {
-    "boost": ("libboost1.81-dev", "BSL-1.0"),
-    "caf": ("libcaf-dev", "BSD-3-Clause OR BSL-1.0"),
-    "fmt": ("libfmt-dev", "MIT"),
-    "libuv": ("libuv1-dev", "MIT"),
-    "re2": ("libre2-dev", "BSD-3-Clause"),
-    "spdlog": ("libspdlog-dev", "MIT"),
+    "boost": ("libboost1.81-dev", "boost1.81", "BSL-1.0"),
+    "caf": ("libcaf-dev", "actor-framework", "BSD-3-Clause OR BSL-1.0"),
+    "fmt": ("libfmt-dev", "fmtlib", "MIT"),
+    "libuv": ("libuv1-dev", "libuv1", "MIT"),
+    "re2": ("libre2-dev", "re2", "BSD-3-Clause"),
+    "spdlog": ("libspdlog-dev", "spdlog", "MIT"),
 }
 GLIBC_FILE = re.compile(r"ld-linux-.*|lib(c|dl|m|pthread|rt)\.so\.\d")
 PAGE_BYTES_MAX = {"x86_64": 4096, "aarch64": 65536}
@@ -133,23 +134,27 @@ class Dist:
             compiler = "g++-12"
         versions[compiler] = output("dpkg-query", "-Wf${Version}", compiler)
 
-        def fields(name: str, package: str, spdx: str) -> dict[str, str]:
+        def fields(
+            name: str, package: str, source: str, spdx: str
+        ) -> dict[str, str]:
             version = versions[package]
             purl = f"pkg:deb/debian/{quote(package)}@{quote(version)}"
             return {
                 "name": name,
                 "version": version,
                 "license": spdx,
-                "purl": purl,
+                "purl": f"{purl}?upstream={source}",
             }
 
-        for name, (package, spdx) in STATIC.items():
+        for name, (package, source, spdx) in STATIC.items():
             text = root / f"debian/usr/share/doc/{package}/copyright"
-            self.add(fields(name, package, spdx), [text], [])
+            self.add(fields(name, package, source, spdx), [text], [])
         text = root / "curl/COPYING"
-        self.add(fields("curl", "curl", "curl"), [text], ["libcurl.so.4"])
+        curl = fields("curl", package="curl", source="curl", spdx="curl")
+        self.add(curl, [text], ["libcurl.so.4"])
         # The license of libbacktrace is the first comment of its header.
         header = output(root / "gcc", "-print-file-name=include/backtrace.h")
         text = self.root / "notices/libbacktrace.txt"
         text.write_text(Path(header).read_text()[3:].partition("*/")[0] + "\n")
-        self.add(fields("libbacktrace", compiler, "BSD-3-Clause"), [text], [])
+        backtrace = fields("libbacktrace", compiler, "gcc-12", "BSD-3-Clause")
+        self.add(backtrace, [text], [])

@@ -85,7 +85,7 @@ def described(binary):
     notices = artifact(binary, "NOTICES").read_text()
     for purl in {one for name in uses["praetor"] for one in uses[name]}:
         check(purl in notices, f"no notice for {purl}")
-    for name in "openssl", "libc6", "busybox":
+    for name in "openssl", "libc6", "busybox", "upstream=libuv1":
         contains(str(uses[f"praetor-{version}-image-shell-arm64.tar"]), name)
     chart = shell(release(binary), "tar -xOf *.tgz praetor/Chart.yaml")
     for text in f'\nversion: "{version}"', f'appVersion: "{version}"', commit:
@@ -125,6 +125,8 @@ def architectures(binary, home):
             contains(description, commit)
             contains(description, requirement)
         check_architecture(home / machine, machine)
+        licenses = shell(home, f"rpm --dbpath {home}/rpm -qpL {rpm}")
+        contains(licenses, "NOTICES")
     programs = {one.resolve() for one in home.glob("aarch64/**/bin/praetor")}
     equal(len(programs), 5)
     for program in programs:
