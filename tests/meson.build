@@ -117,7 +117,7 @@ foreach unit : units
     if has_mutants
       # It uses every core, which would disturb the end-to-end tests.
       test(unit[0], unit_exe, env: actors_environment,
-        suite: ['sim', 'extended'], is_parallel: false, priority: -2,
+        suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
         timeout: 2400)
       continue
     endif
@@ -137,7 +137,7 @@ foreach unit : units
         priority: 1, timeout: 2400)
       test('sim_full_sweeps', unit_exe,
         args: '--source-file=*_hunt_test.cpp,*/play_test.cpp',
-        suite: ['sim', 'extended'], is_parallel: false, priority: -2,
+        suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
         timeout: 2400)
     endif
   endif
@@ -150,9 +150,10 @@ alias_target('test_programs', test_programs)
 # What a plain `meson test` runs.
 alias_target('core_tests', core_programs)
 
-# A test is in the core tier unless it is in the suite `extended`. A plain
+# A test is in the core tier unless it is in the suite of another tier. A plain
 # `meson test` also omits the core end-to-end tests; `--suite` overrides this.
-add_test_setup('default', exclude_suites: ['e2e', 'extended'], is_default: true)
+add_test_setup('default', exclude_suites: ['e2e', 'extended', 'exhaustive'],
+  is_default: true)
 
 # The end-to-end tests start the real binary. A script gets it as --bin PATH.
 binary = is_variable('praetor_exe') ? praetor_exe.full_path() : (
@@ -192,8 +193,9 @@ e2e_alone = ['bundles_test', 'busy_test', 'churn_test', 'cluster_test',
 # The suite `churn` also runs under the sanitizers.
 e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
-e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3, 'model_test': 1,
+e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3,
   'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
+e2e_exhaustive = ['gibibyte_snapshot_test', 'model_test']
 # The files whose tests are all in the extended tier. Other files mark single
 # tests with `extended=True`.
 e2e_extended = e2e_sanitized + [
@@ -225,7 +227,7 @@ e2e_extended = e2e_sanitized + [
   'check_expectations_test', 'check_tags_test',
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
   'grpc_test',
-  'gateways_test', 'model_test', 'monitoring_test', 'nomad_test',
+  'gateways_test', 'monitoring_test', 'nomad_test',
   'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',
   'restore_gates_test',
   # Heavy load.
@@ -242,7 +244,9 @@ foreach file : e2e_scripts.split()
   name = fs.stem(file)
   suites = e2e_sanitized.contains(name) ? ['e2e', 'churn'] : ['e2e']
   # The name, the arguments and the suites of each run of this file.
-  if e2e_extended.contains(name)
+  if e2e_exhaustive.contains(name)
+    runs = [[name, [], ['exhaustive']]]
+  elif e2e_extended.contains(name)
     runs = [[name, [], suites + 'extended']]
   else
     runs = [[name, ['--tier=core'], suites]]

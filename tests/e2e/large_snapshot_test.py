@@ -202,21 +202,6 @@ def interrupted(binary, home):
     contains(interrupt("restore", b"previous"), b"may still restore it")
 
 
-@test("more than 1 GiB is saved with little memory, and restored",
-      extended=True)
-def gibibyte(binary, home):
-    server = start_server(binary, home / "server")
-    client = start_client(binary, home / "client", server)
-    fill(server, 1100)
-    for flags in ([], ["-format=consul"]):
-        with bulk.memory_growth(server, client) as growth:
-            snapshot(client, "save", *flags, home / "a.snap").ok()
-        check(max(growth) < 100, f"growth in MiB: {growth}")
-        server.http("DELETE", "/v1/kv/bulk/10?recurse").ok()
-        snapshot(client, "restore", home / "a.snap").ok()
-        check_filled(server, 1100)
-
-
 def interrupt_restore(agent, archive, victim, after_mib):
     """Kills a server when that much of a restore is in its log."""
     initial_bytes = bulk.log_bytes(victim)
