@@ -221,12 +221,6 @@ def _(binary, home):
           [grpc.OK, grpc.RESOURCE_EXHAUSTED])
 
 
-@test("Vault signs a CSR")
-def _(binary, home):
-    with Vault(home) as vault:
-        check_signing(start(binary, acl={}, **vault.connect()), home)
-
-
 @test("followers and client agents serve calls, and the watch lists only Raft "
       "peers")
 def _(binary, home):
@@ -345,6 +339,14 @@ def _(binary, home):
             enforce(action)
     check("via login" not in as_root(second, "GET", "/v1/acl/tokens").ok().text,
           "a proxy has not logged out")
+
+
+# Vault moves this process into a network namespace, where Go cannot download
+# modules, so this test comes last.
+@test("Vault signs a CSR")
+def _(binary, home):
+    with Vault(home) as vault:
+        check_signing(start(binary, acl={}, **vault.connect()), home)
 
 
 if __name__ == "__main__":
