@@ -27,7 +27,8 @@ JOBS = {
     "bring an overwritten value back":
         ("kv/app/other", ["Revert …", "Restore 1 key"], "Restored"),
     "take a node out of service":
-        ("nodes/own", ["Start maintenance …", "Start maintenance"], "is on"),
+        ("nodes/own", ["Start maintenance …", "Start maintenance"],
+         "End maintenance"),
     "see who waits for a key":
         ("kv/app/", ["limit"], "No blocking queries"),
     "change a key": ("kv/app/", ["limit", "Edit"], "Save"),
