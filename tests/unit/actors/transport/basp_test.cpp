@@ -50,10 +50,13 @@ std::unique_ptr<basp_node> echo_node(int port = 0,
   return made;
 }
 
-// When two nodes dial one another at once BASP closes one of the connections.
+// When two nodes dial one another at once, BASP may close both connections.
+// Requests fail immediately during the backoff that follows, so no fixed number
+// of attempts is sure to outlast it.
 std::optional<std::string> answered(basp_node& from, const caf::actor& there,
                                     const std::string& text) {
-  for (int i = 0; i < 100; ++i)
+  auto deadline = std::chrono::steady_clock::now() + tests::deadline;
+  while (std::chrono::steady_clock::now() < deadline)
     if (auto found = wait_for(ask(from.system, there, text)); found.text)
       return found.text;
   return std::nullopt;
@@ -101,10 +104,7 @@ TEST_CASE("by BASP requests to a peer that dies fail, and the same handle "
   for (auto& each : waiting)
     CHECK(wait_for(std::move(each)).why == caf::sec::request_receiver_down);
   two = echo_node(port);
-  tests::answer found;
-  while (!found.text)
-    found = wait_for(ask(one->system, there, std::string("you")));
-  CHECK(found.text == "heard you");
+  CHECK(answered(*one, there, "you") == "heard you");
 }
 
 TEST_CASE("by BASP nobody listens: the request fails as not connected") {
