@@ -35,6 +35,9 @@ with request and response schemas, at `GET /v1/openapi.json`.
 - In the ACL routes, `{name}` usually stands for an ID: the accessor ID for a
   token, and the secret for a legacy token. It stands for a name after `/name/`,
   and for auth methods and templated policies.
+- `PUT /v1/acl/token/{name}/clone` copies a token and requires `acl:write`.
+- Among configuration entries, `filter` applies to the list of
+  `service-defaults` only.
 - The permission applies when ACLs are enabled. *Filtered* means that the
   request succeeds without it, but omits the results that the token cannot read.
 

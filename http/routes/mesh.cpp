@@ -231,7 +231,7 @@ constexpr auto mesh_rows = std::to_array({
     route(
         "/v1/connect/ca/roots", connect_roots,
         preset::global_data.with(body_class::operator_write, trait::any_token),
-        {{"GET", "List the CA root certificates", "object", "+read"}}),
+        {{"GET", "List the CA root certificates", "object,pem", "+read,pem"}}),
     route("/v1/connect/proxies", connect_proxies, preset::standard,
           {{"GET", "List the proxies of all agents", "array", "dc"}}),
     route(
@@ -242,11 +242,11 @@ constexpr auto mesh_rows = std::to_array({
           preset::strict.with(path_name::record, cache_rule::subscribed,
                               trait::read_only),
           {{"GET", "Read the compiled discovery chain of a service", "object",
-            "+read,override-protocol,override-connect-timeout,override-mesh-"
-            "gateway"},
+            "+read,compile-dc,override-protocol,override-connect-timeout,"
+            "override-mesh-gateway"},
            {"POST",
             "Read the compiled discovery chain of a service, with overrides",
-            "object", "dc", "object"}}),
+            "object", "dc,compile-dc", "object"}}),
     route("/v1/internal/connect/sign-intermediate", connect_sign_intermediate,
           preset::standard,
           {{"PUT",

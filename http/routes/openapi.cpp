@@ -27,6 +27,7 @@ constexpr parameter parameters[] = {
     {"as-registered", "flag",
      "Do not merge the defaults of config entries into a proxy"},
     {"at", "integer", "Use the keys as they were at this index"},
+    {"authmethod", "string", "Return only results of this auth method"},
     {"before", "integer", "Return only changes with a lower index"},
     {"by", "string", "Match intentions by source or by destination"},
     {"cached", "flag", "Allow a response from the agent's cache"},
@@ -37,6 +38,7 @@ constexpr parameter parameters[] = {
      "Include updates that changed only the output of a check"},
     {"client", "string",
      "A name for this client in the list of blocking queries"},
+    {"compile-dc", "string", "Compile the chain as seen from this datacenter"},
     {"connect", "boolean",
      "Return only instances that support the service mesh"},
     {"consistent", "flag",
@@ -77,6 +79,7 @@ constexpr parameter parameters[] = {
     {"kind", "string",
      "Return only changes of this kind, such as key, service or check"},
     {"last", "integer", "Return only this number of the most recent changes"},
+    {"leader", "flag", "Ignore the agent's discovery_max_stale setting"},
     {"limit", "integer", "The maximum number of results"},
     {"literal", "flag",
      "Accept a key with unprintable characters, or write one with escaped "
@@ -84,6 +87,9 @@ constexpr parameter parameters[] = {
     {"local-only", "boolean", "Query only the local agent"},
     {"logjson", "flag", "Format each log line as JSON"},
     {"loglevel", "string", "The log level: trace, debug, info, warn or err"},
+    {"max_stale", "string",
+     "Allow a stale response from a server that has heard from the leader "
+     "within this duration"},
     {"merge-central-config", "flag",
      "Merge proxy-defaults and service-defaults into the proxy configuration"},
     {"name", "string", "Return only results with this name"},
@@ -108,6 +114,8 @@ constexpr parameter parameters[] = {
     {"peer", "string", "Read the services that were imported from this peer"},
     {"peers", "flag", "Include sources in peers in a blocking query"},
     {"pem", "boolean", "Return PEM instead of JSON"},
+    {"policy", "string",
+     "Return only results linked to the policy with this ID"},
     {"pretty", "flag", "Indent the JSON response"},
     {"prefix", "string", "Return only changes to keys with this prefix"},
     {"prune", "flag", "Also remove the member from the member list"},
@@ -124,6 +132,7 @@ constexpr parameter parameters[] = {
     {"replace-existing-checks", "boolean",
      "Remove the service's checks that are not in the request"},
     {"resource", "string", "The ACL resource, such as key or service"},
+    {"role", "string", "Return only tokens linked to the role with this ID"},
     {"seconds", "integer",
      "The duration of the profile in seconds; the default is 30"},
     {"seen-default", "string",
@@ -137,6 +146,7 @@ constexpr parameter parameters[] = {
     {"service", "string", "A service name; for events, a regular expression"},
     {"service-id", "string",
      "Apply the operation to this service instance instead of the node"},
+    {"servicename", "string", "Return only tokens with this service identity"},
     {"since", "string",
      "Return changes after this index, RFC 3339 time or duration ago (such as "
      "15m or 1d)"},
@@ -202,7 +212,7 @@ void each_of(std::string_view list, Fn each) {
 
 bool is_json(std::string_view kind) {
   return kind != "bytes" && kind != "gzip" && kind != "text" &&
-         kind != "html" && kind != "nothing";
+         kind != "html" && kind != "pem" && kind != "nothing";
 }
 
 std::string_view media_type(std::string_view kind) {
@@ -210,6 +220,8 @@ std::string_view media_type(std::string_view kind) {
     return "application/octet-stream";
   if (kind == "gzip")
     return "application/x-gzip";
+  if (kind == "pem")
+    return "application/pem-certificate-chain";
   if (kind == "text")
     return "text/plain";
   return kind == "html" ? "text/html" : "application/json";
@@ -307,6 +319,8 @@ void write_parameters(json_writer& json, const route& one,
     json.end_object();
   }
   write_query_parameters(json, each.parameters);
+  if (one.policy.has(trait::max_stale) && each.parameters.starts_with("+read"))
+    write_query_parameters(json, "leader,max_stale");
   if (shows_json)
     write_reference(json, "parameters", "pretty");
   json.end_array();

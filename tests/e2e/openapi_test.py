@@ -161,6 +161,27 @@ def _(binary):
     node.check_alive()
 
 
+@test("each parameter is described at the routes that accept it")
+def _(binary):
+    document = Node(binary).start().get("/v1/openapi.json")
+    described = {
+        f"{method} {path}": {resolve(document, parameter)["name"]
+                             for parameter in operation.get("parameters", [])}
+        for path, method, operation in operations(document)}
+    unused = set(document["components"]["parameters"]).difference(
+        *described.values())
+    equal(unused, set(), "parameters of no route")
+    for route, names in {
+            "GET /v1/acl/tokens": "policy role authmethod servicename",
+            "GET /v1/acl/roles": "policy",
+            "GET /v1/acl/binding-rules": "authmethod",
+            "GET /v1/config/{kind}": "filter",
+            "DELETE /v1/config/{kind}": "cas",
+            "GET /v1/discovery-chain/{service}": "compile-dc",
+            "GET /v1/health/service/{service}": "leader max_stale"}.items():
+        equal(set(names.split()) - described[route], set(), route)
+
+
 @test("methods that are not described are refused, and OPTIONS tells those "
       "that are")
 def _(binary):

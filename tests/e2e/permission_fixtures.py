@@ -209,6 +209,13 @@ class Records:
         wait_for(self.way.agent, f"/v1/health/checks/{self.name}", self.name)
         return self.name
 
+    def node_check(self):
+        """A TTL check of the agent that belongs to no service. All rows share
+        its ID, since a leftover critical one would fail the node's services."""
+        self.write("/v1/agent/check/register", {
+            "Name": "of-node", "TTL": "1h", "Status": "warning"})
+        return "of-node"
+
     def host(self):
         """A node with the ID $uuid, and a service and a check of its name."""
         self.write("/v1/catalog/register", {
