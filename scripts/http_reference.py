@@ -35,9 +35,12 @@ with request and response schemas, at `GET /v1/openapi.json`.
 - In the ACL routes, `{name}` usually stands for an ID: the accessor ID for a
   token, and the secret for a legacy token. It stands for a name after `/name/`,
   and for auth methods and templated policies.
-- `PUT /v1/acl/token/{name}/clone` copies a token and requires `acl:write`.
-- Among configuration entries, `filter` applies to the list of
-  `service-defaults` only.
+- `PUT /v1/acl/token/{name}/clone` copies a token. It requires `acl:write` and a
+  JSON body, which may be `{}`.
+- A list of tokens accepts one of its four filters at a time.
+- A list of configuration entries omits those that the token cannot read. Every
+  token can read `proxy-defaults`. Lists of kinds other than `service-defaults`
+  reject `filter`.
 - The permission applies when ACLs are enabled. *Filtered* means that the
   request succeeds without it, but omits the results that the token cannot read.
 

@@ -89,7 +89,7 @@ constexpr parameter parameters[] = {
     {"loglevel", "string", "The log level: trace, debug, info, warn or err"},
     {"max_stale", "string",
      "Allow a stale response from a server that has heard from the leader "
-     "within this duration"},
+     "within this duration; does not limit the age of a cached response"},
     {"merge-central-config", "flag",
      "Merge proxy-defaults and service-defaults into the proxy configuration"},
     {"name", "string", "Return only results with this name"},
@@ -210,11 +210,6 @@ void each_of(std::string_view list, Fn each) {
   }
 }
 
-bool is_json(std::string_view kind) {
-  return kind != "bytes" && kind != "gzip" && kind != "text" &&
-         kind != "html" && kind != "pem" && kind != "nothing";
-}
-
 std::string_view media_type(std::string_view kind) {
   if (kind == "bytes")
     return "application/octet-stream";
@@ -225,6 +220,10 @@ std::string_view media_type(std::string_view kind) {
   if (kind == "text")
     return "text/plain";
   return kind == "html" ? "text/html" : "application/json";
+}
+
+bool is_json(std::string_view kind) {
+  return kind != "nothing" && media_type(kind) == "application/json";
 }
 
 void begin_named_object(json_writer& json, std::string_view name) {

@@ -161,7 +161,7 @@ def _(binary):
     node.check_alive()
 
 
-@test("each parameter is described at the routes that accept it")
+@test("no parameter is unused, and routes list their filters and conditions")
 def _(binary):
     document = Node(binary).start().get("/v1/openapi.json")
     described = {
