@@ -378,13 +378,13 @@ void channel::look_up(const std::string& host, int port) {
       });
 }
 
-// Each attempt takes the next of several addresses.
+// Each attempt takes the next of several addresses, in the resolver's order.
 void channel::on_addresses(const praetor::io::lookup_result& found) {
-  auto& those = found.addresses;
-  if (those.empty())
+  if (found.addresses.empty())
     return on_lost(found.failure);
   lookup_time_ = waited_;
-  connect(reinterpret_cast<const sockaddr*>(&those[attempts_ % those.size()]));
+  auto index = (attempts_ - 1) % found.addresses.size();
+  connect(reinterpret_cast<const sockaddr*>(&found.addresses[index]));
 }
 
 void channel::connect(const sockaddr* where) {

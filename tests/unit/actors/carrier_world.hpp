@@ -96,6 +96,18 @@ std::future<answer> ask(caf::actor_system& system, const caf::actor& whom,
   return ask_message(system, whom, caf::make_message(std::forward<Ts>(xs)...));
 }
 
+/// Repeats a request until it succeeds or the deadline passes. Requests fail
+/// immediately during a reconnect backoff, so no fixed number of attempts is
+/// sure to outlast it.
+template <class Request>
+answer retry(Request request) {
+  auto end = std::chrono::steady_clock::now() + deadline;
+  auto response = request();
+  while (!response.text && std::chrono::steady_clock::now() < end)
+    response = request();
+  return response;
+}
+
 /// Answers text with text, and the atom "check" with an error.
 inline caf::behavior echo(caf::event_based_actor* self) {
   self->set_default_handler(caf::drop);

@@ -51,15 +51,10 @@ std::unique_ptr<basp_node> echo_node(int port = 0,
 }
 
 // When two nodes dial one another at once, BASP may close both connections.
-// Requests fail immediately during the backoff that follows, so no fixed number
-// of attempts is sure to outlast it.
 std::optional<std::string> answered(basp_node& from, const caf::actor& there,
                                     const std::string& text) {
-  auto deadline = std::chrono::steady_clock::now() + tests::deadline;
-  while (std::chrono::steady_clock::now() < deadline)
-    if (auto found = wait_for(ask(from.system, there, text)); found.text)
-      return found.text;
-  return std::nullopt;
+  return tests::retry([&] { return wait_for(ask(from.system, there, text)); })
+      .text;
 }
 
 TEST_CASE("by BASP a request crosses and its answer comes back, both ways") {

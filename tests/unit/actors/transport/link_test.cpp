@@ -111,11 +111,9 @@ TEST_CASE("a name of another machine is looked up") {
   auto port = std::to_string(two->carrier->ports().front());
   auto there =
       one->carrier->reach("localhost:" + port, by_name, priority::control);
-  // The first of the addresses may be that of the other family.
-  tests::answer found;
-  for (int i = 0; i < 1000 && !found.text; ++i)
-    found = wait_for(ask(one->system, there, std::string("you")));
-  CHECK(found.text == "heard you");
+  // The first attempt uses the first address, which is the IPv4 one.
+  CHECK(wait_for(ask(one->system, there, std::string("you"))).text ==
+        "heard you");
 }
 
 TEST_CASE("a name with an impossible port is out of reach") {
@@ -182,9 +180,8 @@ TEST_CASE("requests to a peer that dies fail, and the same handle reaches it "
   for (auto& each : waiting)
     CHECK(wait_for(std::move(each)).why == caf::sec::request_receiver_down);
   two = echo_node("two", port);
-  tests::answer found;
-  while (!found.text)
-    found = wait_for(ask(one->system, there, std::string("you")));
+  auto found = tests::retry(
+      [&] { return wait_for(ask(one->system, there, std::string("you"))); });
   CHECK(found.text == "heard you");
 }
 
@@ -278,8 +275,7 @@ TEST_CASE("requests to a busy peer fail, but the connection waits for it") {
   for (int i = 0; i < requests; ++i)
     CHECK(call().why == caf::sec::cannot_connect_to_node);
   busy.start();
-  for (auto end = steady_now() + tests::deadline; !call().text;)
-    REQUIRE(bool(steady_now() < end));
+  REQUIRE(tests::retry(call).text);
   CHECK(accepted < requests);
 }
 

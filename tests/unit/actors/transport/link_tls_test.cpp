@@ -225,11 +225,9 @@ TEST_CASE_FIXTURE(secure_world, "so many strangers are let in at once, and "
   CHECK(call(*second, *server, "you", for_strangers).why ==
         caf::sec::cannot_connect_to_node);
   first.reset();
-  auto end = steady_now() + tests::deadline;
-  bool is_heard = false;
-  while (!is_heard && steady_now() < end)
-    is_heard = call(*second, *server, "you", for_strangers).text.has_value();
-  CHECK(is_heard);
+  auto response = tests::retry(
+      [&] { return call(*second, *server, "you", for_strangers); });
+  CHECK(response.text == "heard you");
 }
 
 TEST_CASE_FIXTURE(secure_world, "a stranger who sends much loses its "
@@ -247,8 +245,7 @@ TEST_CASE_FIXTURE(
   auto client = start(tls("client.dc1.consul", {}));
   CHECK(call(*client, *tests::echo_node("plain")).text == "heard you");
   auto server = start(tls("server.dc1.consul", strict));
-  for (auto end = steady_now() + tests::deadline; !call(*client, *server).text;)
-    REQUIRE(bool(steady_now() < end));
+  CHECK(tests::retry([&] { return call(*client, *server); }).text);
 }
 
 TEST_CASE_FIXTURE(
