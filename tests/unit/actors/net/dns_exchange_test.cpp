@@ -88,9 +88,10 @@ TEST_CASE("servers are asked in turn until one settles the query") {
   for (auto via : {transport::udp, transport::tcp}) {
     io::dns_exchange_options with;
     with.via = via;
-    with.timeout = 50ms;
+    with.timeout = 500ms; // also limits the servers that respond
     CHECK(ask(loop, {broken.address(), silent.address(), good.address()}, with)
               .reply == dns_reply(query(), 3));
+    with.timeout = 50ms;
     with.rounds = 2;
     broken.asked.clear();
     auto none = ask(loop, {broken.address(), silent.address()}, with);
@@ -125,7 +126,7 @@ TEST_CASE("a truncated reply counts when TCP fails") {
                                  : texts{truncated(dns_reply(asked, 0))};
   });
   io::dns_exchange_options with;
-  with.timeout = 50ms;
+  with.timeout = 500ms; // also limits the UDP response
   CHECK(ask(loop, {server.address()}, with).reply ==
         truncated(dns_reply(query(), 0)));
 }

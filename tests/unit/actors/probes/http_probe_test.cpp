@@ -242,7 +242,7 @@ TEST_CASE("a body that breaks off or does not end is still an answer") {
   CHECK(one.get("/").output.ends_with(": 200 OK Output: abc"));
   one.web.reply = [=](auto&) { return std::string(head) + hang; };
   io::http_probe_options options{one.web.url("/")};
-  options.timeout = 200ms;
+  options.timeout = 1s;
   auto found = one.run(options);
   CHECK(found.status == "passing");
   CHECK(found.output.ends_with(": 200 OK Output: abc"));

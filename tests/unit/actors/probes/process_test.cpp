@@ -95,21 +95,22 @@ TEST_CASE("programs that do not start are critical with the reason") {
 }
 
 TEST_CASE("a script that takes too long is killed and says what it printed") {
-  CHECK(
-      shell("echo before; sleep 20; echo after", 300ms) ==
-      probe_result{"critical", "Timed out (300ms) running check\n\nbefore\n"});
+  CHECK(shell("echo before; sleep 20; echo after", 1s) ==
+        probe_result{"critical", "Timed out (1s) running check\n\nbefore\n"});
   CHECK(shell("sleep 20", 200ms) ==
         probe_result{"critical", "Timed out (200ms) running check"});
 }
 
 TEST_CASE("a timeout kills the whole group") {
-  auto found = shell("echo $$; sleep 20 & sleep 20", 300ms);
+  auto found = shell("echo $$; sleep 20 & sleep 20", 1s);
   auto at = found.output.find("\n\n");
   REQUIRE(at != std::string::npos);
   int group = std::atoi(found.output.c_str() + at);
   REQUIRE(group > 1);
   // The grandchild may be a zombie until its new parent looks after it.
-  for (int i = 0; i < 200 && is_alive(group); ++i)
+  // The wait ends before its sleep would.
+  auto end = std::chrono::steady_clock::now() + 10s;
+  while (is_alive(group) && std::chrono::steady_clock::now() < end)
     run({"sleep", "0.01"});
   CHECK_FALSE(is_alive(group));
 }

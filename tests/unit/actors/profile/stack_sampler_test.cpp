@@ -34,10 +34,9 @@ struct worker {
   std::thread thread;
   explicit worker(void (*work)()) {
     is_over = false;
-    thread = std::thread([=] {
-      ::pthread_setname_np(::pthread_self(), "worker");
-      work();
-    });
+    thread = std::thread(work);
+    // The sampler caches the name that a thread has at the first collection.
+    ::pthread_setname_np(thread.native_handle(), "worker");
   }
   ~worker() {
     is_over = true;
