@@ -63,19 +63,6 @@ std::optional<int> number_of(std::string_view option, std::string_view name,
   return std::clamp(found, least, most);
 }
 
-/// Whether a name server may know the name: hosts are called by letters, digits
-/// and a few marks, and nothing is ever called "invalid" (RFC 6761, section
-/// 6.4).
-bool may_exist(std::string_view host) {
-  auto name = lower(host);
-  bool is_plain = std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_' || c == '.';
-  });
-  return is_plain && !name.empty() && name != "invalid" &&
-         !name.ends_with(".invalid");
-}
-
 void read_option(std::string_view option, resolver_settings& into) {
   if (auto dots = number_of(option, "ndots", 0, dots_max))
     into.dots_min = *dots;
@@ -135,6 +122,34 @@ resolver_settings parse_resolver_settings(std::string_view text,
   if (out.servers.empty())
     out.servers.emplace_back(default_server);
   return out;
+}
+
+host_sources parse_host_sources(std::string_view nsswitch) {
+  while (!nsswitch.empty()) {
+    auto sources = take_line(nsswitch, "#");
+    auto database = sources.substr(0, sources.find(':'));
+    sources.remove_prefix(std::min(database.size() + 1, sources.size()));
+    if (take_word(database) != "hosts")
+      continue;
+    auto first = take_word(sources);
+    auto second = take_word(sources);
+    // An action in brackets may change what a match in the file means.
+    if (first != "files" || second.starts_with('['))
+      return host_sources::others;
+    if (second != "dns" || !take_word(sources).empty())
+      return host_sources::files_then_others;
+  }
+  return host_sources::files_then_dns;
+}
+
+bool may_exist(std::string_view host) {
+  auto name = lower(host);
+  bool is_plain = std::all_of(name.begin(), name.end(), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '_' || c == '.';
+  });
+  return is_plain && !name.empty() && name != "invalid" &&
+         !name.ends_with(".invalid");
 }
 
 std::vector<std::string> completed_names(const resolver_settings& by,

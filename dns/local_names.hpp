@@ -1,8 +1,7 @@
 #pragma once
 
-// What a machine's own files say about names: /etc/hosts (hosts(5)) and
-// /etc/resolv.conf (resolv.conf(5)), as text. Whoever reads the files decides
-// when.
+// What a machine's own files say about names: /etc/hosts, /etc/resolv.conf and
+// /etc/nsswitch.conf, as text. The caller reads the files.
 
 #include "dns/address.hpp"
 #include "protocol/base/time.hpp"
@@ -46,6 +45,16 @@ struct resolver_settings {
 /// none.
 resolver_settings parse_resolver_settings(std::string_view text,
                                           std::string_view own_name);
+
+enum class host_sources { files_then_dns, files_then_others, others };
+
+/// Classifies the `hosts` line of nsswitch.conf(5).
+host_sources parse_host_sources(std::string_view nsswitch);
+
+/// Whether a name server may know the name: hosts are called by letters, digits
+/// and a few marks, and nothing is ever called "invalid" (RFC 6761, section
+/// 6.4).
+bool may_exist(std::string_view host);
 
 /// The full names to ask for, one after another, until one has an address.
 /// None when no name server can know the host.

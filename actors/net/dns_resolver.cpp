@@ -1,5 +1,6 @@
 #include "actors/net/dns_resolver.hpp"
 
+#include "actors/net/system_lookup.hpp"
 #include "dns/local_names.hpp"
 #include "dns/recursion.hpp"
 #include "protocol/base/assert.hpp"
@@ -27,8 +28,6 @@ constexpr off_t file_bytes_max = 64 << 20;
 /// How long to wait for IPv6 addresses once there is an IPv4 address: some name
 /// servers never answer a query of type AAAA.
 constexpr span second_type_max = std::chrono::seconds(1);
-
-constexpr const char* no_such_host = "no such host";
 
 // A file whose text is read anew once it has changed.
 class watched_file {
@@ -72,8 +71,14 @@ class local_files {
 public:
   explicit local_files(resolver_files files)
       : hosts_file_(std::move(files.hosts)),
-        settings_file_(std::move(files.settings)) {}
+        settings_file_(std::move(files.settings)),
+        sources_file_(std::move(files.sources)) {}
 
+  dns::host_sources sources() {
+    if (auto text = sources_file_.changed())
+      sources_ = dns::parse_host_sources(*text);
+    return sources_;
+  }
   const dns::hosts_table& hosts() {
     if (auto text = hosts_file_.changed())
       hosts_ = dns::hosts_table(*text);
@@ -97,6 +102,8 @@ public:
 private:
   watched_file hosts_file_;
   watched_file settings_file_;
+  watched_file sources_file_;
+  dns::host_sources sources_ = dns::host_sources::files_then_dns;
   dns::hosts_table hosts_;
   dns::resolver_settings settings_;
   std::shared_ptr<const socket_addresses> servers_;
@@ -109,22 +116,27 @@ std::unique_ptr<local_files>& files_of_thread() {
   return files;
 }
 
-sockaddr_storage with_port(const ip_address& address, int port) {
+sockaddr_storage without_port(const ip_address& address) {
   PRAETOR_ASSERT(address.size == 4 || address.size == 16);
   sockaddr_storage out{};
   auto bytes = address.bytes.data();
   if (address.is_v4()) {
     auto& v4 = reinterpret_cast<sockaddr_in&>(out);
     v4.sin_family = AF_INET;
-    v4.sin_port = htons(static_cast<std::uint16_t>(port));
     std::memcpy(&v4.sin_addr, bytes, address.size);
   } else {
     auto& v6 = reinterpret_cast<sockaddr_in6&>(out);
     v6.sin6_family = AF_INET6;
-    v6.sin6_port = htons(static_cast<std::uint16_t>(port));
     std::memcpy(&v6.sin6_addr, bytes, address.size);
   }
   return out;
+}
+
+void assign_port(sockaddr_storage& address, int port) {
+  auto& field = address.ss_family == AF_INET
+                    ? reinterpret_cast<sockaddr_in&>(address).sin_port
+                    : reinterpret_cast<sockaddr_in6&>(address).sin6_port;
+  field = htons(static_cast<std::uint16_t>(port));
 }
 
 // The names that need no name server.
@@ -162,6 +174,7 @@ public:
       return;
     if (auto asking = std::exchange(asking_, nullptr))
       asking->cancel();
+    system_lookup_.reset();
     uv_close(reinterpret_cast<uv_handle_t*>(&timer_), [](uv_handle_t* timer) {
       auto last = std::move(static_cast<run*>(timer->data)->self_);
     });
@@ -171,10 +184,18 @@ private:
   void begin() {
     if (sockaddr_storage one{}; read_ip_address(host_, port_, one))
       return finish({{one}, {}});
-    found_ = find_locally(host_);
-    if (!found_.empty())
-      return finish_found();
     auto& files = *files_of_thread();
+    auto sources = files.sources();
+    if (sources != dns::host_sources::others || dns::is_localhost(host_))
+      found_ = find_locally(host_);
+    if (!found_.empty() || !dns::may_exist(host_))
+      return finish_found();
+    if (sources != dns::host_sources::files_then_dns) {
+      system_lookup_.emplace(loop_, host_, [this](lookup_result resolved) {
+        finish(std::move(resolved));
+      });
+      return;
+    }
     auto& settings = files.settings();
     names_ = dns::completed_names(settings, host_);
     options_.servers = files.servers();
@@ -223,16 +244,18 @@ private:
   void finish_found() {
     lookup_result out;
     for (auto& one : found_)
-      if (out.addresses.size() < addresses_max)
-        out.addresses.push_back(with_port(one, port_));
-    std::stable_partition(out.addresses.begin(), out.addresses.end(),
-                          [](auto& one) { return one.ss_family == AF_INET; });
+      out.addresses.push_back(without_port(one));
     if (found_.empty())
       out.failure = failure_.empty() ? no_such_host : std::move(failure_);
     finish(std::move(out));
   }
 
   void finish(lookup_result out) {
+    std::stable_partition(out.addresses.begin(), out.addresses.end(),
+                          [](auto& one) { return one.ss_family == AF_INET; });
+    out.addresses.resize(std::min(out.addresses.size(), addresses_max));
+    for (auto& address : out.addresses)
+      assign_port(address, port_);
     auto done = std::exchange(done_, nullptr);
     cancel();
     if (done)
@@ -249,6 +272,7 @@ private:
   std::vector<std::string> names_;
   std::size_t next_ = 0;
   std::shared_ptr<dns_exchange> asking_;
+  std::optional<system_lookup> system_lookup_;
   std::vector<ip_address> found_;
   std::string failure_; // the first
   bool is_over_ = false;

@@ -4,12 +4,15 @@
 // name servers of /etc/resolv.conf. libuv's own resolver has two threads for
 // the whole process: two names whose server is silent stop all others. Here
 // each look-up has a socket of its own and waits for nobody.
+// Where /etc/nsswitch.conf has other sources, the system resolves the names.
 
 #include "actors/net/dns_exchange.hpp"
 
 #include <string_view>
 
 namespace praetor::io {
+
+inline constexpr const char* no_such_host = "no such host";
 
 struct lookup_result {
   socket_addresses addresses; // not empty unless there is a failure
@@ -38,7 +41,7 @@ private:
 };
 
 /// The addresses of a host, IPv4 before IPv6, each with this port. IP addresses
-/// and names in /etc/hosts need no name server.
+/// and `localhost` need no name server.
 [[nodiscard]] name_lookup look_up(uv_loop_t* loop, std::string host, int port,
                                   lookup_callback done);
 
@@ -47,6 +50,7 @@ private:
 struct resolver_files {
   std::string hosts = "/etc/hosts";
   std::string settings = "/etc/resolv.conf";
+  std::string sources = "/etc/nsswitch.conf";
 };
 void use_resolver_files(resolver_files files);
 

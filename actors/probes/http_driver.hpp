@@ -99,7 +99,7 @@ private:
   easy_handle easy_;
   char details_[CURL_ERROR_SIZE] = "";
   name_lookup lookup_;
-  std::string lookup_failure_ = "no such host";
+  std::string lookup_failure_ = no_such_host;
   header_list addresses_; // of the host; outlives the transfer
   trust_source trust_;
   std::string rejection_;

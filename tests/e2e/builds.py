@@ -73,6 +73,24 @@ def succeed(*command, **options):
     return text
 
 
+def wrapped(node, *wrapper):
+    """Has the node started by another command."""
+    need(wrapper[0])
+    code, output = do(*wrapper, "true")
+    if code != 0:
+        raise Skipped(f"{wrapper[0]} fails: {output.strip()}")
+    command = [*wrapper, *node.command()]
+    node.command = lambda: command
+    return node
+
+
+def compile_library(source, library):
+    """Compiles C source text to a shared library."""
+    need("cc")
+    subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", library],
+                   input=source, text=True, check=True)
+
+
 def need_go(module):
     """Debian 12's Go cannot even parse the version that a module requires."""
     need("go")

@@ -3,12 +3,11 @@
 which a machine is suspended counts. A preloaded library moves the clocks."""
 
 import os
-import shutil
 import struct
-import subprocess
 
+from builds import compile_library
 from cluster import Cluster
-from node import Node, Skipped, check, main, test, until
+from node import Node, check, main, test, until
 
 ALONE = "-server", "-bootstrap-expect=1"
 HOUR = 3600
@@ -38,11 +37,8 @@ class Clocks:
     """`binary` runs praetor with clocks that `set` moves."""
 
     def __init__(self, binary, home):
-        if not shutil.which("cc"):
-            raise Skipped("cc is not installed")
         library = home / "clocks.so"
-        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", library],
-                       input=SHIM, text=True, check=True)
+        compile_library(SHIM, library)
         self.offsets = home / "offsets"
         self.offsets.write_bytes(bytes(16))
         self.binary = home / "praetor"

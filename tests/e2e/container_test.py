@@ -3,19 +3,8 @@
 
 import os
 
-from builds import do, need
-from node import Node, Skipped, equal, main, test, until
-
-
-def wrapped(node, *wrapper):
-    """Has the node started by another command."""
-    need(wrapper[0])
-    code, output = do(*wrapper, "true")
-    if code != 0:
-        raise Skipped(f"{wrapper[0]} fails: {output.strip()}")
-    command = [*wrapper, *node.command()]
-    node.command = lambda: command
-    return node
+from builds import wrapped
+from node import Node, equal, main, test, until
 
 
 @test("cores are counted by CPU affinity")

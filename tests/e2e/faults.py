@@ -6,7 +6,7 @@ import os
 import signal
 import subprocess
 
-from builds import need, succeed
+from builds import compile_library, need, succeed
 from node import LIBC, Skipped
 
 CLONE_NEWNET = 0x40000000
@@ -72,10 +72,8 @@ def paused(agent):
 
 def with_hanging_disks(binary, home):
     """Returns a wrapper of the binary for which `hung_disk` takes effect."""
-    need("cc")
     library = home / "disk.so"
-    subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", library],
-                   input=DISK_SHIM, text=True, check=True)
+    compile_library(DISK_SHIM, library)
     wrapper = home / "praetor"
     wrapper.write_text(
         '#!/bin/sh\n'

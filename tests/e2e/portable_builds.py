@@ -120,6 +120,7 @@ def host_names(binary, home):
         run(old, *command).ok()
         write(root / "etc/nsswitch.conf", "hosts: absent\n")
         contains(run(old, *command).err, "no such host")
+        node.until_check("tcp", "critical")
 
 
 @test("each distribution's CA store is found, and its openssl.cnf is ignored")

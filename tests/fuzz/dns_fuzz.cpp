@@ -1,8 +1,9 @@
 // Any bytes as a query, as a recursor's reply, and as a name in the catalogue.
 // What comes out must be a message that our own reader understands, within
-// what the client can take.
+// what the client can take. The bytes also serve as the resolver's files.
 
 #include "dns/answer.hpp"
+#include "dns/local_names.hpp"
 #include "dns/message.hpp"
 #include "dns/recursion.hpp"
 #include "protocol/base/assert.hpp"
@@ -99,5 +100,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     move_to_front(reordered, address);
   std::string wire;
   (void)append_name(wire, bytes);
+  (void)hosts_table(bytes).find(bytes);
+  (void)completed_names(parse_resolver_settings(bytes, "host"), "db");
+  (void)parse_host_sources(bytes);
   return 0;
 }

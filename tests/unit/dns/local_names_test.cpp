@@ -57,6 +57,18 @@ TEST_CASE("without a file this machine is asked") {
         texts{"example.com"});
 }
 
+TEST_CASE("the hosts line of nsswitch.conf selects the resolver") {
+  for (auto text : {"", "passwd: files sss\n", "hosts:files\tdns # mdns\r\n",
+                    "# hosts: ldap\n hosts : files dns"})
+    CHECK(parse_host_sources(text) == host_sources::files_then_dns);
+  for (auto text : {"hosts: files", "group: sss\nhosts: files dns myhostname\n",
+                    "hosts: files mdns4_minimal [NOTFOUND=return] dns"})
+    CHECK(parse_host_sources(text) == host_sources::files_then_others);
+  for (auto text :
+       {"hosts: dns files", "hosts:", "hosts: files [SUCCESS=continue] dns"})
+    CHECK(parse_host_sources(text) == host_sources::others);
+}
+
 TEST_CASE("a short name is completed first, a long one last") {
   resolver_settings by;
   by.search = {"x.org", "y.org"};

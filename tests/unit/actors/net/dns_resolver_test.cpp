@@ -35,7 +35,7 @@ struct own_file {
 struct machine {
   explicit machine(const std::string& settings, const std::string& hosts = "")
       : resolv_conf(settings), hosts_file(hosts) {
-    io::use_resolver_files({hosts_file.path, resolv_conf.path});
+    io::use_resolver_files({hosts_file.path, resolv_conf.path, "/dev/null"});
   }
   ~machine() { io::use_resolver_files({}); }
   own_file resolv_conf;
