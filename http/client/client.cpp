@@ -131,6 +131,10 @@ void set_security(CURL* handle, const settings& how) {
       curl().easy_setopt(handle, option, value.c_str());
   };
   trust_system_cas(handle);
+  // A configured CA replaces the system's, except for an HTTPS proxy.
+  if (!how.authorities.empty() || !how.ca_path.empty())
+    for (auto option : {CURLOPT_CAINFO, CURLOPT_CAPATH})
+      curl().easy_setopt(handle, option, nullptr);
   curl_blob trusted{const_cast<char*>(how.authorities.data()),
                     how.authorities.size(), CURL_BLOB_COPY};
   if (!how.authorities.empty())
@@ -139,8 +143,6 @@ void set_security(CURL* handle, const settings& how) {
     text(CURLOPT_CAPATH, how.ca_path);
   text(CURLOPT_SSLCERT, how.client_cert);
   text(CURLOPT_SSLKEY, how.client_key);
-  if (!how.trusts_system_directory)
-    curl().easy_setopt(handle, CURLOPT_CAPATH, nullptr);
   curl_blob identity{const_cast<char*>(how.client_pem.data()),
                      how.client_pem.size(), CURL_BLOB_COPY};
   if (!how.client_pem.empty())

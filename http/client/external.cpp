@@ -27,7 +27,6 @@ result<response> send_external(const external_request& call) {
   connection.scheme = url->scheme;
   connection.host = url->host;
   connection.authorities = call.tls.authorities;
-  connection.trusts_system_directory = call.tls.authorities.empty();
   connection.client_pem = call.tls.client_pem;
   connection.tls_server_name = call.tls.server_name;
   connection.verify = call.tls.verify;

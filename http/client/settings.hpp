@@ -54,8 +54,6 @@ struct settings {
   std::vector<std::string> warnings; // environment values that were ignored
   /// A client certificate and its key as PEM, instead of the two files.
   std::string client_pem = {};
-  /// Whether the system's CA directory is trusted in addition to `authorities`.
-  bool trusts_system_directory = true;
   bool uses_proxy = true; // the one that the environment names
   /// Where a reverse proxy serves the agent, such as "/consul".
   std::string path_prefix = {};

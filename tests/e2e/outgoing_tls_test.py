@@ -59,6 +59,32 @@ def command_line(binary, home):
         run(binary, *command, SSL_CERT_FILE=str(certificates.authority)).ok()
 
 
+@test("a command with a CA of its own does not trust the system's CAs")
+def own_ca_only(binary, home):
+    public = Certificates(home)
+    for name in "system", "own", "empty":
+        (home / name).mkdir()
+    (home / "system/ca.pem").write_bytes(public.authority.read_bytes())
+    public.run("rehash", home / "system")
+    # With the same subject, this CA would hide the system's.
+    public.run("req", "-x509", "-key", home / "ca.key", "-subj", "/CN=own",
+               "-out", home / "own/ca.pem")
+    with Web(public) as web:
+        web.body = b"true"
+
+        def put(*flags):
+            return run(binary, "kv", "put", f"-http-addr={web.url}",
+                       "-tls-server-name=check.test", *flags, "key",
+                       SSL_CERT_DIR=str(home / "system"),
+                       SSL_CERT_FILE=str(public.authority))
+
+        put().ok()
+        put(f"-ca-path={home}/system").ok()
+        for flag in (f"-ca-file={home}/own/ca.pem", f"-ca-path={home}/own",
+                     f"-ca-path={home}/empty"):
+            check("certificate" in put(flag).err, f"{flag} was not enforced")
+
+
 @test("an intermediate CA in ca_file is enough")
 def intermediate(binary, home):
     root, certificates = Certificates(home), new_ca(home / "middle")
