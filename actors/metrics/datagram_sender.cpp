@@ -69,7 +69,13 @@ status datagram_sender::open() {
   if (int why = ::getaddrinfo(host, where->port.c_str(), &hints, &found))
     return fail(errc::io,
                 "failed to resolve " + address_ + ": " + ::gai_strerror(why));
-  auto connected = connect_to(found->ai_addr, found->ai_addrlen);
+  // IPv4 comes first, as in Consul: many servers listen on nothing else, and
+  // connecting a UDP socket does not reveal that.
+  status connected = fail(errc::io, address_ + " has no IP address");
+  for (int family : {AF_INET, AF_INET6})
+    for (auto* entry = found; entry && !connected; entry = entry->ai_next)
+      if (entry->ai_family == family)
+        connected = connect_to(entry->ai_addr, entry->ai_addrlen);
   ::freeaddrinfo(found);
   return connected;
 }

@@ -42,6 +42,15 @@ TEST_CASE("datagrams go out one by one") {
   CHECK(listening::read(there.socket) == "two");
 }
 
+TEST_CASE("a host with both address families is reached over IPv4") {
+  listening there(SOCK_STREAM);
+  REQUIRE(::listen(there.socket, 1) == 0);
+  // Without a host, getaddrinfo returns ::1 and then 127.0.0.1.
+  datagram_sender out(datagram_sender::kind::stream,
+                      there.address.substr(there.address.find(':')));
+  CHECK(out.send("one"));
+}
+
 TEST_CASE("a stream is opened when it is needed, and again after a failure") {
   listening there(SOCK_STREAM);
   datagram_sender out(datagram_sender::kind::stream, there.address);
