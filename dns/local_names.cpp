@@ -131,15 +131,18 @@ host_sources parse_host_sources(std::string_view nsswitch) {
     sources.remove_prefix(std::min(database.size() + 1, sources.size()));
     if (take_word(database) != "hosts")
       continue;
-    auto first = take_word(sources);
-    auto second = take_word(sources);
-    // An action in brackets may change what a match in the file means.
-    if (first != "files" || second.starts_with('['))
-      return host_sources::others;
-    if (second != "dns" || !take_word(sources).empty())
-      return host_sources::files_then_others;
+    auto take_source = [&](std::string_view name) {
+      auto rest = sources;
+      if (take_word(rest) != name || trimmed(rest).starts_with('['))
+        return false;
+      sources = rest;
+      return true;
+    };
+    bool has_files = take_source("files");
+    bool has_dns = has_files && take_source("dns");
+    return {has_files, has_dns, !take_word(sources).empty()};
   }
-  return host_sources::files_then_dns;
+  return {};
 }
 
 bool may_exist(std::string_view host) {

@@ -46,9 +46,15 @@ struct resolver_settings {
 resolver_settings parse_resolver_settings(std::string_view text,
                                           std::string_view own_name);
 
-enum class host_sources { files_then_dns, files_then_others, others };
+/// The `hosts` line of nsswitch.conf(5). A source with an action in brackets
+/// counts as another source, because the action changes what its result means.
+struct host_sources {
+  bool starts_with_files = true;
+  bool continues_with_dns = true;
+  bool has_others = false;
+  friend bool operator==(const host_sources&, const host_sources&) = default;
+};
 
-/// Classifies the `hosts` line of nsswitch.conf(5).
 host_sources parse_host_sources(std::string_view nsswitch);
 
 /// Whether a name server may know the name: hosts are called by letters, digits

@@ -103,7 +103,7 @@ private:
   watched_file hosts_file_;
   watched_file settings_file_;
   watched_file sources_file_;
-  dns::host_sources sources_ = dns::host_sources::files_then_dns;
+  dns::host_sources sources_;
   dns::hosts_table hosts_;
   dns::resolver_settings settings_;
   std::shared_ptr<const socket_addresses> servers_;
@@ -186,16 +186,12 @@ private:
       return finish({{one}, {}});
     auto& files = *files_of_thread();
     auto sources = files.sources();
-    if (sources != dns::host_sources::others || dns::is_localhost(host_))
+    bool is_local = dns::is_localhost(host_) || !dns::may_exist(host_);
+    has_other_sources_ = sources.has_others && !is_local;
+    if (sources.starts_with_files || is_local)
       found_ = find_locally(host_);
-    if (!found_.empty() || !dns::may_exist(host_))
+    if (!found_.empty() || !sources.continues_with_dns)
       return finish_found();
-    if (sources != dns::host_sources::files_then_dns) {
-      system_lookup_.emplace(loop_, host_, [this](lookup_result resolved) {
-        finish(std::move(resolved));
-      });
-      return;
-    }
     auto& settings = files.settings();
     names_ = dns::completed_names(settings, host_);
     options_.servers = files.servers();
@@ -241,7 +237,18 @@ private:
     ask_next();
   }
 
+  void ask_system() {
+    system_lookup_.emplace(loop_, host_, [this](lookup_result resolved) {
+      // glibc reports only the last source's failure, which hides a DNS outage.
+      if (resolved.addresses.empty() && !failure_.empty())
+        resolved.failure = failure_;
+      finish(std::move(resolved));
+    });
+  }
+
   void finish_found() {
+    if (found_.empty() && has_other_sources_)
+      return ask_system();
     lookup_result out;
     for (auto& one : found_)
       out.addresses.push_back(without_port(one));
@@ -275,6 +282,7 @@ private:
   std::optional<system_lookup> system_lookup_;
   std::vector<ip_address> found_;
   std::string failure_; // the first
+  bool has_other_sources_ = false;
   bool is_over_ = false;
 };
 

@@ -4,7 +4,7 @@
 // name servers of /etc/resolv.conf. libuv's own resolver has two threads for
 // the whole process: two names whose server is silent stop all others. Here
 // each look-up has a socket of its own and waits for nobody.
-// Where /etc/nsswitch.conf has other sources, the system resolves the names.
+// Further sources of /etc/nsswitch.conf go through system_lookup.hpp.
 
 #include "actors/net/dns_exchange.hpp"
 

@@ -42,12 +42,13 @@ def with_mock_source(node, home):
     compile_library(NSS_MODULE, home / "libnss_mock.so.2")
     (home / "nsswitch.conf").write_text("hosts: files mock\n")
     (home / "gate").touch()
+    (home / "resolv.conf").touch()
     node.environment = {"LD_LIBRARY_PATH": home, "GATE": home / "gate"}
     (home / "hosts").write_text(f"{node.address} listed.test\n")
     user = [] if os.getuid() == 0 else ["--map-root-user"]
     return wrapped(node, "unshare", "--mount", *user, "sh", "-ec",
-                   'mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf;'
-                   'mount --bind "$0/hosts" /etc/hosts; exec "$@"', home)
+                   'for file in nsswitch.conf hosts resolv.conf; do '
+                   'mount --bind "$0/$file" /etc/$file; done; exec "$@"', home)
 
 
 def add_check(node, name, **fields):
@@ -85,6 +86,24 @@ def sources(binary, home):
         contains(output_of(client, "unknown"), "no such host")
         (home / "nsswitch.conf").write_text("hosts: files dns\n")
         client.until_check("tcp", "critical")
+
+
+@test("after `files dns`, other sources get only the names that DNS lacks")
+def dns_first(binary, home):
+    node = with_mock_source(Node(binary), home)
+    name_server = Node(binary, "-node=slow").start()
+    (home / "nsswitch.conf").write_text("hosts: files dns mock\n")
+    # glibc cannot parse a port, so only the agent's resolver finds this server.
+    (home / "resolv.conf").write_text(
+        f"nameserver {name_server.address}:8600\n")
+    node.start()
+    add_check(node, "dns", TCP="slow.node.consul:8500")
+    add_check(node, "mock", TCP=f"ip-{node.address}:8500")
+    for name in "dns", "mock":
+        node.until_check(name, "passing")
+    name_server.kill()
+    add_check(node, "outage", TCP="db.node.consul:80")
+    contains(output_of(node, "outage"), "connection refused")
 
 
 @test("names that hang delay neither other names nor the shutdown")

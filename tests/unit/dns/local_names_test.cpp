@@ -60,13 +60,15 @@ TEST_CASE("without a file this machine is asked") {
 TEST_CASE("the hosts line of nsswitch.conf selects the resolver") {
   for (auto text : {"", "passwd: files sss\n", "hosts:files\tdns # mdns\r\n",
                     "# hosts: ldap\n hosts : files dns"})
-    CHECK(parse_host_sources(text) == host_sources::files_then_dns);
-  for (auto text : {"hosts: files", "group: sss\nhosts: files dns myhostname\n",
-                    "hosts: files mdns4_minimal [NOTFOUND=return] dns"})
-    CHECK(parse_host_sources(text) == host_sources::files_then_others);
-  for (auto text :
-       {"hosts: dns files", "hosts:", "hosts: files [SUCCESS=continue] dns"})
-    CHECK(parse_host_sources(text) == host_sources::others);
+    CHECK(parse_host_sources(text) == host_sources{true, true, false});
+  CHECK(parse_host_sources("hosts: files") == host_sources{true, false, false});
+  CHECK(parse_host_sources("group: sss\nhosts: files dns myhostname\n") ==
+        host_sources{true, true, true});
+  for (auto text : {"hosts: files mdns4_minimal [NOTFOUND=return] dns",
+                    "hosts: files dns [!UNAVAIL=return] nis"})
+    CHECK(parse_host_sources(text) == host_sources{true, false, true});
+  for (auto text : {"hosts: dns files", "hosts: files [SUCCESS=continue] dns"})
+    CHECK(parse_host_sources(text) == host_sources{false, false, true});
 }
 
 TEST_CASE("a short name is completed first, a long one last") {
