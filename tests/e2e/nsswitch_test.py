@@ -10,9 +10,11 @@ from node import Node, contains, equal, main, test, until
 from peers import Web
 
 THREADS_MAX = 256
-# Resolves "ip-ADDRESS". Names that begin with "slow" block while $GATE exists.
+# Resolves "ip-ADDRESS". Names that begin with "slow" block until the FIFO
+# $GATE has a writer.
 NSS_MODULE = """
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <nss.h>
 #include <stdlib.h>
@@ -21,8 +23,8 @@ NSS_MODULE = """
 enum nss_status _nss_mock_gethostbyname4_r(
     const char* name, struct gaih_addrtuple** result, char* buffer, size_t size,
     int* error, int* host_error, int32_t* ttl) {
-  while (!strncmp(name, "slow", 4) && !access(getenv("GATE"), F_OK))
-    usleep(100000);
+  if (!strncmp(name, "slow", 4))
+    close(open(getenv("GATE"), O_RDONLY));
   const char* ip = strstr(name, "ip-");
   struct gaih_addrtuple entry = {.family = AF_INET};
   if (!ip || inet_pton(AF_INET, ip + 3, entry.addr) != 1) {
@@ -41,7 +43,7 @@ def with_mock_source(node, home):
     isolate_network()
     compile_library(NSS_MODULE, home / "libnss_mock.so.2")
     (home / "nsswitch.conf").write_text("hosts: files mock\n")
-    (home / "gate").touch()
+    os.mkfifo(home / "gate")
     (home / "resolv.conf").touch()
     node.environment = {"LD_LIBRARY_PATH": home, "GATE": home / "gate"}
     (home / "hosts").write_text(f"{node.address} listed.test\n")
@@ -133,8 +135,9 @@ def many_names(binary, home):
     equal(resolver_threads(node), THREADS_MAX, "threads")
     add_check(node, "listed", TCP="listed.test:8500")
     node.until_check("listed", "passing")
-    (home / "gate").unlink()
-    until("all checks pass", lambda: not node.get("/v1/health/state/critical"))
+    with open(home / "gate", "r+b", buffering=0):
+        until("all checks pass",
+              lambda: not node.get("/v1/health/state/critical"))
 
 
 if __name__ == "__main__":

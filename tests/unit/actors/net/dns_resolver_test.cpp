@@ -1,5 +1,6 @@
 #include "actors/net/dns_resolver.hpp"
 
+#include "actors/net/sockets.hpp"
 #include "actors/probes/tcp_probe.hpp"
 #include "tests/unit/actors/name_server.hpp"
 #include "tests/unit/actors/probe_loop.hpp"
@@ -47,12 +48,9 @@ texts look_up(probe_loop& loop, const std::string& host) {
   auto running =
       io::look_up(loop.get(), host, 80, [&](const io::lookup_result& found) {
         out.emplace();
-        for (auto& one : found.addresses) {
-          char text[INET6_ADDRSTRLEN] = "";
-          uv_ip_name(reinterpret_cast<const sockaddr*>(&one), text,
-                     sizeof text);
-          out->push_back(text);
-        }
+        for (auto& one : found.addresses)
+          out->push_back(actors::io::address_text(
+              reinterpret_cast<const sockaddr*>(&one)));
         if (!found.failure.empty())
           out->push_back(found.failure);
       });

@@ -1,5 +1,6 @@
 #include "actors/net/system_lookup.hpp"
 
+#include "actors/net/sockets.hpp"
 #include "tests/unit/actors/probe_loop.hpp"
 
 #include <optional>
@@ -19,11 +20,9 @@ TEST_CASE("each system lookup gets its own result, unless it is destroyed") {
         loop.get(), host, [&, index, host](const io::lookup_result& resolved) {
           CHECK(index % 2 == 0);
           REQUIRE(resolved.addresses.size() == 1);
-          char text[INET6_ADDRSTRLEN] = "";
-          uv_ip_name(
-              reinterpret_cast<const sockaddr*>(resolved.addresses.data()),
-              text, sizeof text);
-          CHECK(host == text);
+          CHECK(host ==
+                actors::io::address_text(reinterpret_cast<const sockaddr*>(
+                    resolved.addresses.data())));
           lookups[index].reset();
           ++completed;
         });
