@@ -513,6 +513,12 @@ def has_current_api(released):
     return "peering" in run(released, "-h").out
 
 
+def has_enrollment(released):
+    """Whether a release has the feature gate `enrollment`, which came with the
+    agents' health reports and the limits on the cost of stored records."""
+    return run(released, "cluster", "init", "-h").code == 0
+
+
 def run_one(sentence, function, binary, may_skip, released):
     home = tempfile.mkdtemp(prefix="praetor-e2e-")
     offers = {"binary": binary, "home": pathlib.Path(home),

@@ -21,7 +21,17 @@ from costly_requests import (
     resolver,
     splitter,
 )
-from node import Node, check, contains, equal, main, test, until
+from node import (
+    Node,
+    Skipped,
+    check,
+    contains,
+    equal,
+    has_enrollment,
+    main,
+    test,
+    until,
+)
 
 SETTINGS = {"acl": {"enabled": True,
                     "tokens": {"master": "root", "default": "root"}}}
@@ -108,6 +118,8 @@ def concurrent_writes(binary, home):
 @test("oversized records in the log of a release are replayed, and can be "
       "removed", extended=True)
 def replay(binary, home, released):
+    if has_enrollment(released):
+        raise Skipped("the release rejects oversized records")
     node = prepare(Cluster(released, home, size=1, config={
         "connect": {"enabled": True}}).nodes[0])
     for request in (resolver("web", 700), splitter("web"), catalog(

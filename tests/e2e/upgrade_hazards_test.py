@@ -4,7 +4,16 @@ before any agent is upgraded."""
 
 import json
 
-from node import Node, contains, equal, has_current_api, main, run, test
+from node import (
+    Node,
+    contains,
+    equal,
+    has_current_api,
+    has_enrollment,
+    main,
+    run,
+    test,
+)
 from proxies import define
 
 SCRIPT = [{"Name": "builtin/lua", "Arguments": {
@@ -36,6 +45,9 @@ def old_entries(binary, released):
     define(node, "service-defaults", "web", Protocol="http")
     equal(upgrade_findings(binary, node), "")
     define(node, "service-defaults", "db", EnvoyExtensions=SCRIPT)
+    if has_enrollment(released):  # which rejects the router below
+        equal(upgrade_findings(binary, node), "")
+        return
     define(node, "service-router", "web", Routes=[{"Destination": {
         "RequestHeaders": {"Set": {"x-home": "%ENVIRONMENT(HOME)%"}}}}])
     findings = upgrade_findings(binary, node)
