@@ -25,6 +25,9 @@ using namespace std::chrono_literals;
 #if defined(__SANITIZE_ADDRESS__)
 constexpr std::uint64_t seeds_by_default = 0; // too slow to find anything
 constexpr bool is_slow = true;
+#elif defined(PRAETOR_UNOPTIMIZED)
+constexpr std::uint64_t seeds_by_default = 100;
+constexpr bool is_slow = true;
 #else
 constexpr std::uint64_t seeds_by_default = 2000;
 constexpr bool is_slow = false;
@@ -178,33 +181,31 @@ TEST_CASE("a hunt names the seed that ends its process" *
   }
 }
 
-// The hash covers the bytes and times of all messages. All builds must get the
-// same one: release, debug and with sanitizers. It changes when servers behave
-// differently.
-TEST_CASE("a run is the same in every build") {
+// The hash covers the bytes and times of all messages. GCC and Clang must get
+// the same one, with or without optimization and sanitizers. It changes when
+// servers behave differently.
+TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
-  run_options chosen;
-  chosen.world.seed = 5;
-  chosen.world.nodes = 3;
-  chosen.storm_time = 1s;
-  auto done = run(chosen);
-  CHECK(done.passed());
-  INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1");
-  CHECK(done.hash == 0xB005501C37EB6AAAull);
-}
-
-TEST_CASE("a run with members is the same in every build") {
-  spdlog::set_level(spdlog::level::off);
-  run_options chosen;
-  chosen.world.seed = 5;
-  chosen.world.nodes = 3;
-  chosen.storm_time = 1s;
-  chosen.faults = find_profile("members");
-  auto done = run(chosen);
-  CHECK(done.passed());
-  INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
-       "--profile members");
-  CHECK(done.hash == 0xDD582F6BAF5CF535ull);
+  const std::map<std::string_view, std::uint64_t> pinned = {
+      {"everything", 0xb005501c37eb6aaa}, {"calm", 0x79f254e72b2e2005},
+      {"lossy", 0x16c3fbe721da04b8},      {"partitions", 0x0102b2734e99ccda},
+      {"crashes", 0xc04c36746aed201f},    {"disks", 0x10732937227f30dd},
+      {"clocks", 0x13fc8ac3151449cb},     {"members", 0xdd582f6baf5cf535},
+      {"sessions", 0x3c35c79132b44fc8},   {"backlog", 0x6ab14dd5b05e0077},
+  };
+  for (const auto& faults : profiles()) {
+    run_options chosen;
+    chosen.world.seed = 5;
+    chosen.world.nodes = 3;
+    chosen.storm_time = 1s;
+    chosen.faults = &faults;
+    auto done = run(chosen);
+    CHECK(done.passed());
+    INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
+         "--profile ",
+         std::string(faults.name));
+    CHECK(done.hash == pinned.at(faults.name));
+  }
 }
 
 } // namespace node_hunt_test

@@ -19,6 +19,12 @@
 namespace praetor::tests {
 namespace {
 
+// The operands of `*` may be evaluated in any order, so each has a statement.
+std::uint64_t zero_or_below(prng& rng, std::uint64_t bound) {
+  auto is_on = rng.below(2);
+  return is_on * rng.below(bound);
+}
+
 using namespace std::chrono_literals;
 
 struct storm {
@@ -39,11 +45,11 @@ struct storm {
     odds["start"] = odds["crash"] + odds["crash leader"] + 1;
     odds["resume"] = odds["pause"] + odds["pause leader"] + 1;
     odds["mend"] = odds["cut"] + odds["isolate leader"];
-    all.sky.drop = chance.below(2) * chance.below(150);
-    all.sky.duplicate = chance.below(2) * chance.below(200);
-    all.sky.straggle = chance.below(2) * chance.below(200);
+    all.sky.drop = zero_or_below(chance, 150);
+    all.sky.duplicate = zero_or_below(chance, 200);
+    all.sky.straggle = zero_or_below(chance, 200);
     all.sky.delay_max = 1ms + chance.below(30) * 1ms;
-    all.sky.disk_max = 1ms + chance.below(2) * chance.below(60) * 1ms;
+    all.sky.disk_max = 1ms + zero_or_below(chance, 60) * 1ms;
     // Most seeds repeat a sequence of faults that random ones would seldom
     // produce.
     constexpr const char* sequences[] = {
@@ -447,7 +453,7 @@ cluster_options draw_options(std::uint64_t seed, prng& chance) {
   chosen.servers = 3 + chance.below(3);
   chosen.voters = chance.below(2) ? 0 : 2 + chance.below(2);
   auto narrow = chance.below(2) == 0;
-  auto trailing = chance.below(2) * chance.below(8);
+  auto trailing = zero_or_below(chance, 8);
   chosen.adjust = [narrow, trailing](raft::settings& x) {
     if (narrow)
       x.append_entries_max = 1;

@@ -131,9 +131,10 @@ command random_end(prng& random) {
   catalog_deregister made;
   made.node = pick(random, nodes);
   auto what = random.below(5);
-  if (what < 2)
-    made.service_id = pick(random, services) + std::to_string(random.below(2));
-  else if (what < 4)
+  if (what < 2) {
+    auto number = random.below(2);
+    made.service_id = pick(random, services) + std::to_string(number);
+  } else if (what < 4)
     made.check_id = "c" + std::to_string(random.below(3));
   return made;
 }

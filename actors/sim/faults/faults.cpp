@@ -137,7 +137,8 @@ span storm::some(span least, span most) {
 void storm::draw_weather() {
   auto draw = [&](std::uint64_t most) {
     auto worst = 1 + chance_.below(most);
-    return chance_.below(2) * chance_.below(worst);
+    auto is_on = chance_.below(2);
+    return is_on * chance_.below(worst);
   };
   auto& sky = world_.net().sky;
   sky.drop = draw(drop_max);

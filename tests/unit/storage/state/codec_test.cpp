@@ -1,3 +1,4 @@
+#include "protocol/base/strings.hpp"
 #include "storage/state/codec.hpp"
 
 #include "protocol/base/bytes.hpp"
@@ -14,8 +15,8 @@ using storage::state_decoder;
 using storage::state_encoder;
 using test::all_answers;
 
-/// With sanitizers, all answers take a tenth of a second.
-#if defined(__SANITIZE_ADDRESS__)
+/// Without optimization, all answers take a tenth of a second.
+#if defined(PRAETOR_UNOPTIMIZED)
 constexpr int slowness = 10;
 #else
 constexpr int slowness = 1;
@@ -76,6 +77,19 @@ std::string framed(const std::string& record) {
   std::string bytes;
   byte_writer(bytes).u32(static_cast<std::uint32_t>(record.size()));
   return bytes + record;
+}
+
+// Servers that were built by different compilers apply the same log. The core
+// tier runs this with GCC; the development and sanitizer builds use Clang.
+TEST_CASE("commands lead to the same state with every compiler") {
+  std::string states;
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    auto reached = grown(seed, 1000);
+    states += encode(reached) + test::all_answers(reached);
+  }
+  INFO(
+      "this changes with the format, and with the commands of state_world.cpp");
+  CHECK(fnv1a(states) == 1943139135819661641U);
 }
 
 TEST_CASE("an empty state is empty again") {
