@@ -2,6 +2,7 @@
 is a dict of field numbers, which come from the Go module proto-public."""
 
 import collections
+import io
 import struct
 
 from builds import SOURCES, go_build
@@ -14,6 +15,7 @@ from xds_stream import (
     FRAME_BYTES_MAX,
     HEADERS,
     SETTINGS,
+    frame,
     short,
 )
 
@@ -50,22 +52,22 @@ def encode(value):
     return b"".join(
         varint(number * 8) + varint(field) if isinstance(field, int)
         else varint(number * 8 + 2) + varint(len(encode(field))) + encode(field)
-        for number, field in value.items())
+        for number, fields in value.items()
+        for field in (fields if isinstance(fields, list) else [fields]))
 
 
 def decode(message):
     """Returns the list of values of each field."""
-    source = iter(message)
+    source = io.BytesIO(message)
 
     def integer():
-        byte = next(source, 0)
+        byte = int.from_bytes(source.read(1))
         return byte if byte < 128 else byte & 127 | integer() << 7
 
     fields = collections.defaultdict(list)
     while tag := integer():
         value = integer()
-        fields[tag >> 3].append(
-            bytes(next(source) for _ in range(value)) if tag & 7 else value)
+        fields[tag >> 3].append(source.read(value) if tag & 7 else value)
     return fields
 
 
@@ -95,8 +97,7 @@ class Call:
         self.socket.close()
 
     def frame(self, kind, flags, stream, payload):
-        self.socket.sendall(struct.pack(
-            ">IBBI", len(payload), kind, flags, stream)[1:] + payload)
+        self.socket.sendall(frame(kind, flags, stream, payload))
 
     def next(self):
         """Returns the fields of a message, or the status that ends the call."""

@@ -65,9 +65,9 @@ def life(binary):
     with Machine(system(binary)) as machine:
         install(machine)
         machine.run("praetor kv put color blue").ok()
-        first = machine.run("systemctl show -P MainPID praetor").out
+        first = main_pid(machine)
         machine.run("apt install ./build/newer.deb").ok()
-        check(machine.run("systemctl show -P MainPID praetor").out != first,
+        check(main_pid(machine) != first,
               "the new version does not run")
         until("the key is there", lambda: machine.run(
             "praetor kv get color").out == "blue\n")

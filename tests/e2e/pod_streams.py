@@ -8,6 +8,7 @@ import ssl
 import struct
 import time
 
+from grpc_calls import decode, encode
 from node import DEADLINE, check
 from xds_stream import (
     DATA,
@@ -19,6 +20,7 @@ from xds_stream import (
     SECRET,
     SETTINGS,
     TYPES,
+    frame,
     short,
 )
 
@@ -65,35 +67,6 @@ def gauge(server, name):
                if entry["Name"].endswith(name))
 
 
-def field(number, value):
-    data = value if isinstance(value, bytes) else value.encode()
-    size, head = len(data), [number << 3 | 2]
-    while size > 127:
-        head.append(size & 127 | 128)
-        size >>= 7
-    return bytes([*head, size]) + data
-
-
-def fields(data):
-    """Decodes a message whose fields are all length-delimited."""
-    at = 0
-    while at < len(data):
-        number, size, shift = data[at] >> 3, 0, 0
-        while True:
-            at += 1
-            size |= (data[at] & 127) << shift
-            shift += 7
-            if data[at] < 128:
-                break
-        yield number, data[at + 1:at + 1 + size]
-        at += 1 + size
-
-
-def frame(kind, flags, stream, payload):
-    return struct.pack(">IBI", len(payload) << 8 | kind, flags,
-                       stream) + payload
-
-
 class Pod:
     """Subscribes as Envoy does, and acknowledges every response."""
 
@@ -119,14 +92,13 @@ class Pod:
             frame(HEADERS, END_HEADERS, 1, b"".join(
                 b"\0" + short(name) + short(value)
                 for name, value in headers.items()))])
-        entry = field(1, "node_name") + field(2, field(3, self.node))
-        self.request(CLUSTER, field(1, field(1, self.name)
-                                    + field(3, field(1, entry))))
-        self.request(SECRET, field(3, "leaf") + field(3, "roots"))
-        self.request(LISTENER, b"")
+        metadata = {1: {1: "node_name", 2: {3: self.node}}}
+        self.request(CLUSTER, {1: {1: self.name, 3: metadata}})
+        self.request(SECRET, {3: ["leaf", "roots"]})
+        self.request(LISTENER, {})
 
     def request(self, kind, rest):
-        message = field(2, kind) + rest
+        message = encode({2: kind, **rest})
         self.output += frame(DATA, 0, 1,
                              struct.pack(">BI", 0, len(message)) + message)
 
@@ -138,20 +110,19 @@ class Pod:
         return self.status is None and bool(self.resources[LISTENER])
 
     def on_response(self, message):
-        response = list(fields(message))
-        kind, nonce = dict(response)[4].decode(), dict(response)[5]
-        known, added = self.resources[kind], b""
-        for number, value in response:
-            if number == 2:
-                resource = dict(fields(value))
-                if kind == CLUSTER and resource[3] not in known:
-                    added += field(3, resource[3])
-                known[resource[3]] = resource[2]
-            elif number == 6:
-                known.pop(value, None)
+        response = decode(message)
+        kind, nonce = response[4][0].decode(), response[5][0]
+        known, added = self.resources[kind], []
+        for resource in map(decode, response[2]):
+            name = resource[3][0]
+            if kind == CLUSTER and name not in known:
+                added.append(name)
+            known[name] = resource[2][0]
+        for name in response[6]:
+            known.pop(name, None)
         if added:
-            self.request(ENDPOINTS, added)
-        self.request(kind, field(6, nonce))
+            self.request(ENDPOINTS, {3: added})
+        self.request(kind, {6: nonce})
 
     def on_bytes(self, data):
         self.input += data

@@ -22,6 +22,11 @@ def short(text):
     return bytes([len(data)]) + data
 
 
+def frame(kind, flags, stream, payload):
+    return struct.pack(">IBI", len(payload) << 8 | kind, flags,
+                       stream) + payload
+
+
 class Stream:
     """One call on a connection of its own."""
 
@@ -42,9 +47,7 @@ class Stream:
         self.socket.close()
 
     def frame(self, kind, flags, stream, payload):
-        self.socket.sendall(struct.pack(">I", len(payload))[1:]
-                            + struct.pack(">BBI", kind, flags, stream)
-                            + payload)
+        self.socket.sendall(frame(kind, flags, stream, payload))
 
     def send(self, data):
         for at in range(0, len(data), FRAME_BYTES_MAX):
