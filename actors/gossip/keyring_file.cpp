@@ -1,7 +1,9 @@
 #include "actors/gossip/keyring_file.hpp"
 
+#include "actors/config/config.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
+#include "storage/disk/posix_disk.hpp"
 
 #include <boost/json.hpp>
 
@@ -45,6 +47,14 @@ status keyring_file::save(const gossip::keyring& ring) const {
     json.base64(key);
   json.end_array();
   return storage::replace_file(*disk_, directory_, name_, text);
+}
+
+result<gossip::keyring> load_saved_lan_keyring(const agent_config& config) {
+  if (config.encryption.disable_keyring_file || config.data_dir.empty())
+    return gossip::keyring();
+  return keyring_file(std::make_shared<storage::posix_disk>(),
+                      config.data_dir + "/serf", "local.keyring")
+      .load();
 }
 
 } // namespace praetor::actors

@@ -8,6 +8,8 @@
 
 namespace praetor::actors {
 
+struct agent_config;
+
 /// A file larger than this is not a list of keys.
 inline constexpr std::size_t keyring_file_bytes_max = 16'384;
 
@@ -30,5 +32,8 @@ private:
   std::string directory_;
   std::string name_;
 };
+
+/// The keys that an agent with this configuration would load at its start.
+result<gossip::keyring> load_saved_lan_keyring(const agent_config& config);
 
 } // namespace praetor::actors

@@ -2,6 +2,7 @@
 
 #include "actors/base/log.hpp"
 #include "actors/config/identity_files.hpp"
+#include "actors/config/local_api.hpp"
 #include "actors/config/template.hpp"
 #include "actors/net/sockets.hpp"
 #include "actors/node/enroll.hpp"
@@ -145,20 +146,15 @@ status enroll_data_dir(const http::cli::host_setup& setup,
   return ok;
 }
 
-std::string local_http_address(const agent_config& config) {
-  for (const auto& [host, is_unix_socket] : config.addresses.http)
-    if (!is_unix_socket)
-      return health::join_host_port(host == "0.0.0.0" ? "127.0.0.1" : host,
-                                    std::to_string(config.ports.http));
-  return {};
-}
-
 status print_welcome(const agent_config& config) {
   auto api = http::cli::wait_for_cluster(config.data_dir, 1min);
   if (!api)
     return api.failure();
-  auto address = config.ui ? local_http_address(config) : "";
-  auto ui = address.empty() ? "" : "http://" + address + config.ui_content_path;
+  auto local = find_local_api(config);
+  auto ui =
+      config.ui && local.socket_path.empty()
+          ? local.scheme + "://" + local.host_and_port + config.ui_content_path
+          : "";
   auto text = ::isatty(STDOUT_FILENO) == 1
                   ? http::cli::create_welcome(*api, ui)
                   : http::cli::welcome_without_secrets(config.data_dir);

@@ -24,9 +24,6 @@ status check_setup_config(const http::cli::host_setup& setup,
 status enroll_data_dir(const http::cli::host_setup& setup,
                        const agent_config& config);
 
-/// Empty if the agent has no plain HTTP port.
-std::string local_http_address(const agent_config& config);
-
 /// Waits for the new cluster, and prints the next steps: with secrets only on a
 /// terminal.
 status print_welcome(const agent_config& config);

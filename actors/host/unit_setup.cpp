@@ -2,6 +2,7 @@
 
 #include "actors/config/flags.hpp"
 #include "actors/config/identity_files.hpp"
+#include "actors/config/local_api.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit.hpp"
 #include "http/cli/systemd.hpp"
@@ -185,11 +186,13 @@ status wait_until_joined(const agent_config& config) {
     auto api = http::cli::wait_for_cluster(config.data_dir, timeout);
     return api ? status() : api.failure();
   }
+  auto local = find_local_api(config);
+  if (local.scheme != "http")
+    return {}; // HTTPS may require a client certificate
   http::client::settings how;
-  how.host = local_http_address(config);
+  how.host = local.host_and_port;
+  how.socket_path = local.socket_path;
   how.uses_proxy = false;
-  if (how.host.empty())
-    return {};
   const http::client::client api(how);
   auto request = api.read("/v1/status/leader");
   request.timeout = 10s;

@@ -6,7 +6,6 @@
 #include "actors/move/unit_account.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "http/json/base64.hpp"
-#include "storage/disk/posix_disk.hpp"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -69,11 +68,7 @@ std::vector<std::string> unwritable_paths(const agent_config& config) {
 }
 
 result<gossip::keyring> effective_gossip_keys(const agent_config& config) {
-  result<gossip::keyring> ring = gossip::keyring();
-  if (!config.encryption.disable_keyring_file)
-    ring = keyring_file(std::make_shared<storage::posix_disk>(),
-                        config.data_dir + "/serf", "local.keyring")
-               .load();
+  auto ring = load_saved_lan_keyring(config);
   if (!ring || !ring->empty() || config.encryption.key.empty())
     return ring;
   auto key = http::decode_base64(config.encryption.key);
@@ -96,8 +91,7 @@ result<agent_files> read_as_current_user(const move_record& record) {
     files.gossip_keys = *std::move(keys);
   else
     files.problems.push_back(keys.failure().text);
-  auto tokens = first_tokens(*config);
-  files.agent_token = tokens.agent.empty() ? tokens.user : tokens.agent;
+  files.agent_token = agent_secret(first_tokens(*config));
   auto definitions = config->services;
   auto checks = config->checks;
   if (auto stored = read_consul_agent(config->data_dir)) {

@@ -1,6 +1,6 @@
 #include "actors/move/local_agent.hpp"
 
-#include "actors/config/node_settings.hpp"
+#include "actors/config/local_api.hpp"
 #include "http/client/json.hpp"
 #include "http/json/members.hpp"
 #include "http/record_path.hpp"
@@ -31,17 +31,10 @@ local_api_settings(const http::cli::host_move_options& options,
   if (options.has_address)
     return api;
   const auto& config = files.config;
-  bool is_plain = config.ports.http > 0 && !config.addresses.http.empty();
-  const auto& listeners =
-      is_plain ? config.addresses.http : config.addresses.https;
-  auto host = listeners.empty() ? "0.0.0.0" : listeners.front().host;
-  api.socket_path =
-      !listeners.empty() && listeners.front().is_unix_socket ? host : "";
-  if (host == "0.0.0.0" || host == "::" || !api.socket_path.empty())
-    host = host == "::" ? "::1" : "127.0.0.1";
-  api.scheme = is_plain ? "http" : "https";
-  api.host =
-      host_and_port(host, is_plain ? config.ports.http : config.ports.https);
+  auto local = find_local_api(config);
+  api.scheme = local.scheme;
+  api.host = local.host_and_port;
+  api.socket_path = local.socket_path;
   api.path_prefix.clear();
   api.uses_proxy = false;
   // The connection stays on this host, and no file has the CA of a certificate

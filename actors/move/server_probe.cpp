@@ -204,7 +204,7 @@ result<boost::json::value> call_server(const agent_files& files,
   if (reply.status != 200)
     return fail(reply.status == 403 ? errc::denied : errc::conflict,
                 reply.body);
-  return http::client::parse_json(reply.body);
+  return http::parse_json_document(reply.body);
 }
 
 } // namespace praetor::actors::host_move

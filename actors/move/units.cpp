@@ -52,7 +52,7 @@ result<move_record> load_move_record() {
   auto text = http::read_file(path);
   if (!text)
     return text.failure();
-  auto json = http::client::parse_json(*text);
+  auto json = http::parse_json_document(*text);
   if (!json)
     return named("failed to read " + path, json.failure());
   move_record record{http::text_of(*json, "ConsulUnit"),

@@ -8,7 +8,6 @@
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/messages/job_board.hpp"
 #include "protocol/base/strings.hpp"
-#include "storage/disk/posix_disk.hpp"
 
 #include <algorithm>
 
@@ -34,11 +33,7 @@ constexpr job_kind restart_required_job{
 bool has_saved_gossip_keys(const agent_config& config) {
   if (config.tls.enrollment.is_applied)
     return true;
-  if (config.encryption.disable_keyring_file || config.data_dir.empty())
-    return false;
-  auto ring = keyring_file(std::make_shared<storage::posix_disk>(),
-                           config.data_dir + "/serf", "local.keyring")
-                  .load();
+  auto ring = load_saved_lan_keyring(config);
   return ring && !ring->empty();
 }
 

@@ -16,7 +16,6 @@ constexpr span heartbeat_interval = std::chrono::seconds(10);
 constexpr span stale_age = std::chrono::seconds(5);
 constexpr span wait_time_max = std::chrono::seconds(30); // without progress
 constexpr span record_removal_time = std::chrono::seconds(15);
-constexpr std::string_view stale_note = "Stale: not updated from Consul since ";
 
 void warn_on_failure(const status& ok) {
   if (!ok)
@@ -62,11 +61,11 @@ void mark_stale_copies(mirror_ptr self) {
   auto newest = state.shared->state.newest();
   for (const auto& [name, tracked] : state.nodes) {
     auto check = newest->catalog.check(name, model::consul_health_check);
-    if (!check || check->output.starts_with(stale_note))
+    if (!check || check->output.starts_with(model::stale_note))
       continue;
     model::catalog_register note{
         *newest->catalog.node(name), true, {}, {*check}};
-    note.checks.front().output = std::string(stale_note) + time_ago(age);
+    note.checks.front().output = std::string(model::stale_note) + time_ago(age);
     write_locally(self, note, warn_on_failure);
   }
 }

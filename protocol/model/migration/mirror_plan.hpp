@@ -21,6 +21,10 @@ inline constexpr const char* mirror_meta_key = "praetor-mirror";
 /// a leader deregisters nodes that have `serfHealth` and are not members.
 inline constexpr const char* consul_health_check = "consulHealth";
 
+/// Begins the output of that check while Consul cannot be read.
+inline constexpr std::string_view stale_note =
+    "Stale: not updated from Consul since ";
+
 bool is_copy_from(mirror_side origin, const node& record);
 
 /// A node with its services and checks by ID.

@@ -13,7 +13,7 @@ status check_mirrored_host(const catalog_table& catalog,
   if (!mirrored || (own && own->status == model::check_status::passing))
     return {};
   // Nothing else can remove a copy while Consul is lost.
-  if (removes_node && mirrored->output.starts_with("Stale:"))
+  if (removes_node && mirrored->output.starts_with(model::stale_note))
     return {};
   return fail(errc::conflict,
               "Node \"" + node +
