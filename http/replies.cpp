@@ -1,6 +1,7 @@
 #include "http/replies.hpp"
 
 #include "http/gzip.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::http {
 namespace {
@@ -46,10 +47,10 @@ rendered_ptr text_reply(std::string body, int status) {
 void mark_remote(int status, std::string_view content_type, std::string& body) {
   bool is_report = body.starts_with('{'); // of servers that are not healthy
   // A denial reads the same at every agent, so clients can test its prefix.
-  bool is_denial = body.starts_with("Permission denied");
+  bool is_denial = is_permission_denied(body);
   if (status >= 400 && content_type == error_type && !body.empty() &&
       !is_report && !is_denial)
-    body.insert(0, "rpc error making call: ");
+    body.insert(0, remote_error_prefix);
 }
 
 rendered_ptr remote_error(const rendered_ptr& answer) {

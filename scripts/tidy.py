@@ -94,6 +94,22 @@ SWITCH = re.compile(r"\bswitch\s*\([^{}]*\{")
 CASE = re.compile(r"\bcase\b")
 DEFAULT = re.compile(r"\bdefault\s*:")
 
+# These define errors, or read those of Consul, Vault or libcurl.
+MAY_SEARCH_ERRORS = (
+    "protocol/base/errors.cpp", "protocol/gossip/duplicates.cpp",
+    "protocol/gossip/memberlist.hpp", "protocol/health/wording.cpp",
+    "actors/migration/consul_client.cpp", "actors/migration/forwarder.cpp",
+    "actors/migration/mover/", "actors/sim/", "http/ca/vault_",
+    "http/cli/migrate/assessment.cpp", "tests/")
+SEARCH = r"\s*(?:\.|->)\s*(?:r?find|starts_with|ends_with|compare)\s*\("
+ERROR_SEARCH = re.compile(
+    # The text of an error, by the names that such variables have.
+    r"(?:\b(?:\w*failure|cause|why|\w*error|denial|refusal)"
+    rf"(?:(?:\(\))?(?:\.|->)(?:text|body\(\)))?"
+    rf"(?:{SEARCH}(?!\s*')|\s*[!=]=\s*\")"
+    # Several words in the body of a response.
+    rf"|\bbody(?:\(\))?{SEARCH}\s*(?:\"\w+ \w|[\w:]+\(\)\.text))")
+
 findings = []
 
 
@@ -375,6 +391,17 @@ def check_sleep(source):
                "tests must not sleep; advance the test clock instead")
 
 
+def check_error_searches(source: Source) -> None:
+    """Rewording a message must not change what the program does."""
+    if source.path.startswith(MAY_SEARCH_ERRORS):
+        return
+    for match in ERROR_SEARCH.finditer(source.text):
+        if not source.code[match.start()].isspace():  # a comment or a string
+            report(source.path, source.line(match.start()),
+                   "do not search the text of an error; use its code or cause, "
+                   "or a predicate of protocol/base/errors.hpp")
+
+
 def check_folders(root, folders):
     for folder in folders:
         for name in ("README.md", "meson.build"):
@@ -430,6 +457,7 @@ def main():
         check_includes(source, files)
         check_functions(source)
         check_sleep(source)
+        check_error_searches(source)
     check_folders(root, MAY_INCLUDE)
     check_listed(files, {path: text for path, text in files.items()
                          if path.endswith("meson.build")})

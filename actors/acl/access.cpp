@@ -1,15 +1,13 @@
 #include "actors/acl/access.hpp"
 
 #include "protocol/base/blake2b.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace praetor::actors {
 namespace {
-
-// What Consul calls a token while no server can resolve it.
-constexpr const char* unresolved_accessor = "primary-dc-down";
 
 // Longer than any secret that is its own key, so the two cannot collide.
 std::string hashed_key(const std::string& secret) {
@@ -99,7 +97,7 @@ result<model::rights> access_control::rights_of(const std::string& secret,
   auto* found = find(secret);
   if (!is_known_here(secret)) {
     if (found && has_expired(*found))
-      return model::token_not_found();
+      return token_not_found();
     if (found)
       return found->who;
     return std::make_shared<const model::authorizer>(model::acl_rules(),
@@ -168,7 +166,7 @@ access_control::told_rules(const std::string& secret) const {
                 "failed to resolve the ACL token: no server responded");
   auto& one = *found;
   if (has_expired(one))
-    return model::token_not_found();
+    return token_not_found();
   if (one.is_told)
     return one.rules ? one.rules->text() : one.unparsed_rules;
   return one.who ? fail(errc::unavailable,

@@ -2,6 +2,7 @@
 
 #include "http/records/mesh/escape_hatches.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
@@ -10,7 +11,6 @@ namespace praetor::actors {
 namespace {
 
 using model::access;
-using model::permission_denied;
 using model::resource;
 
 class request_check {
@@ -164,7 +164,7 @@ public:
   }
   // It depends on the catalog, so `execute_grpc_read` authorizes it instead.
   status operator()(const http::agent::grpc_read&) const {
-    return fail(errc::denied, "Permission denied");
+    return permission_denied();
   }
   status operator()(const http::agent::authorize& x) const {
     return may(resource::service, x.target, access::write);

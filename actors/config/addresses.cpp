@@ -237,12 +237,14 @@ private:
     if (fit.size() == 1)
       return fit[0];
     std::string kind = is_v4 ? "private IPv4" : "public IPv6";
+    auto cause = is_v4 ? error_cause::no_private_address : error_cause::other;
     if (fit.empty())
-      return fail(errc::bad_input, "No " + kind + " address found");
+      return fail(errc::bad_input, "No " + kind + " address found", cause);
     return fail(errc::bad_input,
                 "Multiple " + kind +
                     " addresses found. Please configure one with 'bind' "
-                    "and/or 'advertise'.");
+                    "and/or 'advertise'.",
+                cause);
   }
 
   /// The IPv4 addresses of a machine without any other: those of its cable,

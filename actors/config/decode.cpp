@@ -79,9 +79,11 @@ status read_settings(const json::object& from, config_draft& into) {
   std::ranges::move(log.warnings, std::back_inserter(into.config.warnings));
   downgrade_block_errors(log, into.config);
   // Sorted, so that the same file always gives the same text.
-  std::sort(log.wrong_types.begin(), log.wrong_types.end());
+  std::vector<std::string> errors;
+  for (const auto& mismatch : log.wrong_types)
+    errors.push_back(mismatch.message());
+  std::sort(errors.begin(), errors.end());
   std::sort(log.unknown_keys.begin(), log.unknown_keys.end());
-  auto errors = log.wrong_types;
   for (auto& path : log.unknown_keys)
     errors.push_back("invalid config key " + path + hint_for(path, log));
   if (!errors.empty())

@@ -40,14 +40,13 @@ void downgrade_block_errors(reading_log& log, agent_config& config) {
     config.warnings.push_back(key + " has no effect: there is no such key");
     return true;
   });
-  std::erase_if(log.wrong_types, [&](const std::string& message) {
-    const std::string prefix = "wrong type for ";
+  std::erase_if(log.wrong_types, [&](const wrong_type& mismatch) {
     // The default of a switch may be less secure than what was meant.
-    if (!message.starts_with(prefix) ||
-        message.find(".enabled") != message.npos ||
-        !is_tolerated(message.substr(prefix.size())))
+    if (mismatch.path.find(".enabled") != std::string::npos ||
+        !is_tolerated(mismatch.path))
       return false;
-    config.warnings.push_back(message + "; the setting has no effect");
+    config.warnings.push_back(mismatch.message() +
+                              "; the setting has no effect");
     return true;
   });
 }

@@ -3,6 +3,7 @@
 #include "http/file.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/interpolation.hpp"
 #include "protocol/model/query.hpp"
 
@@ -84,8 +85,7 @@ status check_claim_assertions(const std::vector<std::string>& assertions,
   for (const auto& assertion : assertions)
     if (auto holds = evaluate_assertion(assertion, claims, node);
         !holds || !*holds)
-      return fail(errc::denied,
-                  "Permission denied: Failed JWT claim assertion");
+      return permission_denied("Failed JWT claim assertion");
   return {};
 }
 

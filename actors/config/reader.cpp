@@ -15,9 +15,11 @@ namespace json = boost::json;
 
 namespace {
 
-void note(std::vector<std::string>& list, std::string text) {
+template <class Complaint>
+void note(std::vector<Complaint>& list,
+          std::type_identity_t<Complaint> complaint) {
   if (list.size() < complaints_max)
-    list.push_back(std::move(text));
+    list.push_back(std::move(complaint));
 }
 
 std::string_view view_of(const json::string& text) {
@@ -113,8 +115,8 @@ const json::value* section_reader::find(std::string_view key, bool wants_list) {
 
 void section_reader::mismatch(const std::string& path, const char* wanted,
                               const json::value& found) {
-  note(log_.wrong_types, "wrong type for " + path + ": expected " + wanted +
-                             ", found " + describe_type(found));
+  note(log_.wrong_types, {path, std::string("expected ") + wanted + ", found " +
+                                    describe_type(found)});
 }
 
 bool section_reader::read_text(const json::value& value,
@@ -189,8 +191,8 @@ void section_reader::natural(std::string_view key, std::uint64_t& out) {
     return;
   if (x < 0) {
     note(log_.wrong_types,
-         "wrong type for " + path_of(key) +
-             ": expected a non-negative integer, found a negative number");
+         {path_of(key),
+          "expected a non-negative integer, found a negative number"});
     return;
   }
   out = static_cast<std::uint64_t>(

@@ -25,9 +25,18 @@
 
 namespace praetor::actors {
 
+struct wrong_type {
+  std::string path;    // "ports.http"
+  std::string problem; // "expected an integer, found a string"
+
+  std::string message() const {
+    return "wrong type for " + path + ": " + problem;
+  }
+};
+
 /// What was found wrong, sorted by how it is told.
 struct reading_log {
-  std::vector<std::string> wrong_types;  // "wrong type for ports.http: ..."
+  std::vector<wrong_type> wrong_types;
   std::vector<std::string> unknown_keys; // "ports.bogus"
   std::vector<std::string> bad_values;   // "ttl: invalid duration: ..."
   std::vector<std::string> warnings;

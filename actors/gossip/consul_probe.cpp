@@ -24,7 +24,7 @@ finish_consul_probe(gossip_prober_state& state, const gossip_answer& response) {
     return std::nullopt;
   auto join = std::move(probe.mapped());
   auto* failure = std::get_if<gossip::exchange_failure>(&response.what);
-  if (failure && failure->text == gossip::peer_is_consul)
+  if (failure && gossip::has_reached_consul(failure->text))
     join.failure = failure->text;
   else
     join.failure += "; check that the address is the gossip port of a praetor "

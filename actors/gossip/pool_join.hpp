@@ -48,7 +48,7 @@ struct pool_join {
 inline bool may_join_later(const gossip_joined& attempt) {
   return std::ranges::any_of(attempt.failures, [](const std::string& failure) {
     return gossip::is_name_in_use(failure) ||
-           failure.ends_with(gossip::peer_is_consul);
+           gossip::has_reached_consul(failure);
   });
 }
 

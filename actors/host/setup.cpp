@@ -23,8 +23,7 @@ namespace {
 result<agent_config> enroll_in_foreground(const http::cli::host_setup& setup,
                                           std::vector<std::string>& flags) {
   auto config = load_setup_config(flags);
-  if (!config &&
-      config.failure().text.find("private IPv4 address") != std::string::npos) {
+  if (!config && config.failure().cause == error_cause::no_private_address) {
     auto bind = choose_bind_flag(setup);
     if (!bind)
       return bind.failure();

@@ -33,7 +33,7 @@ constexpr span formation_look = 2ms;
 constexpr double full_speed = lab_machine::full_speed;
 
 boost::json::value json_of(const std::string& text) {
-  auto read = http::cli::parse_json(text);
+  auto read = http::parse_json_document(text);
   return read ? *std::move(read) : nullptr;
 }
 

@@ -81,7 +81,7 @@ http::client::request watch_request_of(const remote_wishes& chosen,
 std::string table_of_nodes(const std::string& json) {
   std::vector<std::vector<std::string>> rows = {
       {"Name", "HTTP", "DNS", "State", "Role"}};
-  auto all = http::cli::parse_json(json);
+  auto all = http::parse_json_document(json);
   for (auto& one : http::items_of(all ? *all : nullptr)) {
     std::vector<std::string> row;
     for (auto& column : rows.front())

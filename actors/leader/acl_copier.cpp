@@ -13,6 +13,7 @@
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/acl/permitted.hpp"
@@ -220,10 +221,8 @@ void finish(acl_copier_ptr self, std::size_t which) {
 void on_record(acl_copier_ptr self, std::size_t which,
                const http::api_response& given) {
   auto go_on = [=] { fetch_next(self, which); };
-  auto why = given.is_ok() ? "" : given.failure().text;
   // It may have gone since the list was made.
-  if (given.status == 404 ||
-      why.find(model::token_not_found().text) != why.npos)
+  if (given.status == 404 || (!given.is_ok() && is_token_not_found(given.body)))
     return go_on();
   // Whoever may not read this record may not read the others: ends the round.
   auto refuse = [&](const error& cause) {
@@ -234,7 +233,7 @@ void on_record(acl_copier_ptr self, std::size_t which,
     }
     go_on();
   };
-  if (!why.empty())
+  if (!given.is_ok())
     return refuse(given.failure());
   auto newest = self->state.readers->state.newest();
   auto found = which == policies ? copy_acl_policy(newest->acl, given.body)

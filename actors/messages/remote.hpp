@@ -61,9 +61,6 @@ namespace praetor::actors {
 /// refused. Most of them are blocking queries, which cost little.
 inline constexpr std::size_t remote_requests_max = 65'536;
 
-/// Marks the error for a request that the transport had no room for.
-inline constexpr const char* queue_full_text = "queue full: ";
-
 /// The header with the address of the client whose request a node forwards.
 inline constexpr const char* client_header = "X-Forwarded-For";
 

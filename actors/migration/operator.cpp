@@ -239,7 +239,7 @@ migration_operator::if_synced(const order_ptr& order,
   return [this, order, then](error failure) {
     if (failure.code == errc::ok)
       return then();
-    if (failure.text.find("alive on both sides") != std::string::npos)
+    if (failure.cause == error_cause::two_agents)
       failure.text += "; stop one of the two agents, or, if one has just "
                       "stopped, wait until its cluster reports it as failed";
     else if (auto record = context_.record();

@@ -10,6 +10,7 @@
 #include "actors/writes/submit.hpp"
 #include "http/auth/jwt_check.hpp"
 #include "http/options.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <boost/json.hpp>
 
@@ -65,8 +66,7 @@ void continue_intro_check(const intro_call& call,
                           const std::function<void()>& on_authorized) {
   if (!step) {
     call.reject(
-        fail(errc::denied, "Permission denied: Failed JWT authorization: " +
-                               step.failure().text));
+        permission_denied("Failed JWT authorization: " + step.failure().text));
   } else if (const auto* key_request = std::get_if<http::api_call>(&*step)) {
     request(call.self, call.self->state.caller, at::call::value, *key_request)
         .then(

@@ -14,6 +14,7 @@
 #include "actors/raft/peer.hpp"
 #include "actors/transport/basp.hpp"
 #include "actors/transport/link.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 #include <algorithm>
@@ -57,13 +58,13 @@ peer_gate(peer_gate_ptr self, cluster_client_actor to, rpc_server_actor rpc) {
       [=](at::propose, const proposal& given) { return without_token(given); },
       [=](at::lock, const proposal& given) { return without_token(given); },
       [](at::renew, const session_id&) {
-        return read_index_reply{model::permission_denied(), {}};
+        return read_index_reply{permission_denied(), {}};
       },
       [](at::members, bool) {
-        return cluster_view{model::permission_denied(), {}};
+        return cluster_view{permission_denied(), {}};
       },
-      [](at::remove, const node_id&) { return model::permission_denied(); },
-      [](at::transfer, const node_id&) { return model::permission_denied(); },
+      [](at::remove, const node_id&) { return permission_denied(); },
+      [](at::transfer, const node_id&) { return permission_denied(); },
       [=](at::read, read_mode proof) {
         return self->delegate(to, at::read::value, proof);
       },
@@ -71,15 +72,15 @@ peer_gate(peer_gate_ptr self, cluster_client_actor to, rpc_server_actor rpc) {
       // These are asked of the `rpc_server`.
       [](at::call, const remote_request&) {
         remote_reply refused;
-        refused.failure = model::permission_denied();
+        refused.failure = permission_denied();
         return refused;
       },
       [](at::unwatch, std::uint64_t) {},
       [](at::resolve, const remote_question&) { return remote_packet{}; },
       [](at::execute, const remote_query&) {
-        return remote_entries{model::permission_denied(), {}};
+        return remote_entries{permission_denied(), {}};
       },
-      [](at::sync, const std::string&) { return model::permission_denied(); },
+      [](at::sync, const std::string&) { return permission_denied(); },
       // What a server tells its own actors, it does not hear from others.
       [](at::update, const server_list&) {},
       [](at::subscribe, const leadership_listener_actor&) {},

@@ -137,7 +137,8 @@ struct join_attempts {
       const auto& cause = identity.failure();
       log::warn("agent.enrollment: failed to join: addr={} error=\"{}\"",
                 address, cause.text);
-      if (cause.text.find(io::foreign_ca_text) != std::string::npos)
+      if (auto last = carrier->last_failure(address);
+          last && last->cause == error_cause::foreign_ca)
         foreign = address;
       if (failure.code == errc::io)
         failure = cause;

@@ -5,6 +5,7 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/peering/manager.hpp"
 #include "http/records/peering/token.hpp"
+#include "protocol/base/errors.hpp"
 #include "storage/state/peering/addresses.hpp"
 #include "storage/state/peering/trust.hpp"
 
@@ -76,7 +77,7 @@ void peering_manager::start_requests() {
     if (is_starting && io_.now() < call.deadline)
       waiting_.push_back(std::move(call));
     else if (!is_leader_)
-      call.reply(fail(errc::no_leader, "No cluster leader"));
+      call.reply(no_leader());
     else
       enqueue(model::fold(call.request.name), [this, call](peer& remote) {
         if (remote.establishing)

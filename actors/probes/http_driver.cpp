@@ -100,10 +100,9 @@ bool http_transfer::prepare(const tls_options& wanted) {
     set(CURLOPT_SSL_CTX_FUNCTION, &http_transfer::on_tls_context);
     set(CURLOPT_SSL_CTX_DATA, this);
   }
-  http::client::trust_system_cas(easy_.get()); // for an HTTPS proxy
   // Otherwise libcurl parses the system's bundle for each connection.
-  set(CURLOPT_CAINFO, static_cast<const char*>(nullptr));
-  set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+  http::client::set_default_cas(easy_.get(),
+                                http::client::server_trust::callers_cas);
   // libcurl copies texts, and looks at files when it needs them.
   auto set_file = [&](CURLoption option, const std::string& path) {
     if (!path.empty())

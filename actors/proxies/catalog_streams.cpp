@@ -3,6 +3,7 @@
 #include "actors/proxies/stream.hpp"
 #include "http/records/mesh/escape_hatches.hpp"
 #include "http/xds/sharing.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/denial.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
@@ -74,19 +75,6 @@ situation_of(const shared_state& node, const storage::catalog_table& catalog) {
   return found;
 }
 
-const std::string& served_service(const model::service& proxy) {
-  return proxy.kind == "connect-proxy" ? proxy.proxy->destination_name
-                                       : proxy.name;
-}
-
-// The denial of a shared query names the accessor ID of another proxy's token.
-std::string without_accessor(const std::string& denial) {
-  auto reason = denial.find(" lacks ");
-  return reason == std::string::npos
-             ? denial
-             : "Permission denied: token" + denial.substr(reason);
-}
-
 } // namespace
 
 catalog_streams::catalog_streams(const catalog_proxies_parts& parts,
@@ -153,7 +141,8 @@ void catalog_streams::deny(stream& open, http::grpc_code code,
       jobs_->fail(xds_token_job,
                   "the ACL token of " + name + " was rejected: " + cause.text,
                   name);
-  act_.audit(open.client, record ? served_service(*record) : open.client.proxy);
+  act_.audit(open.client,
+             record ? model::connect_target(*record) : open.client.proxy);
   close(open.key, code, cause.text);
 }
 
@@ -180,8 +169,9 @@ bool catalog_streams::authorize(stream& open) {
     allowed = lacks_permission(*rights, resource::service, access::write,
                                "any service");
   else if (const auto& proxy = open.record)
-    allowed = require_stored(*rights, resource::service, served_service(*proxy),
-                             access::write, "the service of this proxy");
+    allowed = require_stored(*rights, resource::service,
+                             model::connect_target(*proxy), access::write,
+                             "the service of this proxy");
   if (!allowed) {
     deny(open, http::grpc_code::permission_denied, allowed.failure());
     return false;
@@ -248,6 +238,8 @@ void catalog_streams::deliver(stream& open) {
     regroup(open);
   }
   const auto& group = *open.group;
+  // The denial of a shared query names the accessor ID of another proxy's
+  // token.
   if (group.refusal)
     return close(open.key, refusal_code(*group.refusal),
                  without_accessor(group.refusal->body()));

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/job_board.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -86,11 +87,9 @@ void begin_check(proxy_feeds_ptr self, const feed_wishes& wishes) {
 bool is_transient(const feed& source, const http::api_response& response) {
   auto& known = source.follows.newest();
   if (response.status == 403) // another datacenter has seen a logout first
-    return known && known->status() == 200 &&
-           response.body.ends_with(model::token_not_found().text);
+    return known && known->status() == 200 && is_token_not_found(response.body);
   return response.status == 429 ||
-         (response.status == 503 &&
-          response.body.find("rate limit") != std::string::npos);
+         (response.status == 503 && is_rate_limited(response.body));
 }
 
 void on_feed_response(proxy_feeds_ptr self, feed& source,

@@ -1,6 +1,7 @@
 #include "actors/proxies/stream.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -28,7 +29,7 @@ void report_ended_stream(job_board* jobs, const proxy_board& board,
                          const std::string& cause) {
   const bool is_denied = code == http::grpc_code::unauthenticated ||
                          code == http::grpc_code::permission_denied;
-  if (cause.find("primary-dc-down") != std::string::npos)
+  if (is_token_unresolved(cause))
     return; // the token is not at fault, and the job "rpc" reports the outage
   if (!jobs || !stream.is_proxy || stream.is_in_catalog ||
       code == http::grpc_code::ok || (!is_denied && stream.proof.empty()) ||
@@ -94,7 +95,7 @@ http::grpc_code refusal_code(const http::xds::answer& refusal) {
     return http::grpc_code::not_found;
   if (refusal.status() != 403)
     return http::grpc_code::invalid_argument;
-  return refusal.body().find("ACL not found") != std::string::npos
+  return is_token_not_found(refusal.body())
              ? http::grpc_code::unauthenticated
              : http::grpc_code::permission_denied;
 }

@@ -7,10 +7,6 @@
 
 namespace praetor::actors {
 
-error no_leader() {
-  return fail(errc::no_leader, "No cluster leader");
-}
-
 bool never_left(const caf::error& why) {
   return why == caf::sec::cannot_connect_to_node;
 }

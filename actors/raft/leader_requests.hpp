@@ -4,10 +4,9 @@
 // whole requests.
 
 #include "actors/raft/leader_client.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
-
-error no_leader();
 
 /// Whether the request was certainly not executed.
 bool never_left(const caf::error& why);

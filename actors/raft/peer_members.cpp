@@ -4,6 +4,7 @@
 #include "actors/raft/peer.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -98,9 +99,9 @@ void conclude_transfers(raft_peer_state& state) {
     if (state.core->current_term() != in_term)
       promise.deliver(error{errc::ok, {}});
     else if (!state.core->is_transferring() && state.time->now() >= deadline)
-      promise.deliver(
-          fail(errc::in_doubt, "failed to transfer leadership: the other "
-                               "server did not take over in time"));
+      promise.deliver(fail(errc::in_doubt,
+                           "failed to transfer leadership: the other "
+                           "server did not take over in time"));
     else
       return false;
     return true;
@@ -177,7 +178,7 @@ cluster_view view_members(raft_peer_ptr self, bool stale) {
   auto& state = self->state;
   cluster_view seen;
   if (!stale && !state.core->is_leader()) {
-    seen.failure = fail(errc::no_leader, "No cluster leader");
+    seen.failure = no_leader();
     return seen;
   }
   // Until a leader is heard after a start, only what the snapshot has is known
@@ -199,7 +200,7 @@ change_members(raft_peer_ptr self, const raft::membership_change& wanted) {
   auto& state = self->state;
   auto promise = self->make_response_promise<error>();
   if (!state.core->is_leader()) {
-    promise.deliver(fail(errc::no_leader, "No cluster leader"));
+    promise.deliver(no_leader());
     return promise;
   }
   auto at = state.core->change_membership(wanted);

@@ -3,6 +3,7 @@
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 
@@ -10,8 +11,6 @@ namespace praetor::actors {
 namespace {
 
 constexpr const char* overload_metric = "rpc.overload.rejected";
-constexpr const char* write_overload_text =
-    "the servers are overloaded with writes, try again later";
 
 // Measuring the wait of a socket takes a system call.
 constexpr std::uint64_t requests_per_delay_sample = 64;
@@ -45,9 +44,9 @@ bool knows_leader(const serving_parts& with) {
   return with.readers->source().raft.current_leadership()->leader_known;
 }
 
-error write_overload(const serving_parts& with) {
+error reject_write(const serving_parts& with) {
   with.measured->count(overload_metric, with.time->now());
-  return fail(errc::unavailable, write_overload_text);
+  return write_overload();
 }
 
 } // namespace
@@ -58,8 +57,7 @@ void note_server_response(const serving_parts& with,
   // More would let the server's queue run empty.
   constexpr int rejections_max = 128;
   constexpr span rejection_time = std::chrono::milliseconds(100);
-  if (reply.status != 503 || !with.admission ||
-      !reply.body.ends_with(write_overload_text))
+  if (reply.status != 503 || !with.admission || !is_write_overload(reply.body))
     return;
   auto& gates = *with.admission;
   gates.local_rejections = std::min(
@@ -84,7 +82,7 @@ http::rendered_ptr admit_body(const serving_parts& with,
     --gates.local_rejections;
   else if (!gates.writes.is_full(now) || !knows_leader(with))
     return nullptr;
-  return http::error_reply(503, write_overload(with).text);
+  return http::error_reply(503, reject_write(with).text);
 }
 
 http::rendered_ptr admit_request(const serving_parts& with,
@@ -123,7 +121,7 @@ result<backlog_gate::lease> admit_write(const serving_parts& with,
   auto lease = with.admission->writes.enter(with.time->now());
   if (lease || !knows_leader(with))
     return lease;
-  return write_overload(with);
+  return reject_write(with);
 }
 
 } // namespace praetor::actors

@@ -4,6 +4,7 @@
 #include "actors/serving/execution.hpp"
 #include "http/grpc/messages.hpp"
 #include "http/records/mesh/escape_hatches.hpp"
+#include "protocol/base/errors.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
 namespace praetor::actors {
@@ -14,8 +15,8 @@ status require_authentication(const serving_parts& with,
   if (!with.access)
     return {};
   if (token.empty() || token == model::anonymous_secret)
-    return fail(errc::denied, "ACL not found: this call needs a token in the "
-                              "metadata x-consul-token");
+    return token_not_found("this call needs a token in the "
+                           "metadata x-consul-token");
   if (with.access->is_known_here(token) ||
       with.access->rules().while_down == down_policy::allow)
     return {};

@@ -2,6 +2,7 @@
 
 #include "actors/serving/execution.hpp"
 #include "http/records/migration/consul_call.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "protocol/model/query_descriptor.hpp"
 #include "storage/state/migration/record.hpp"
@@ -30,7 +31,7 @@ void ask_forwarder(const open_request& to, const serving_parts& with,
     return refuse(to, call.failure());
   if (auto& token = call->options.token;
       !token.empty() && !http::is_forwardable_token(token))
-    return refuse(to, model::token_not_found());
+    return refuse(to, token_not_found());
   call->client = to.client(); // only Consul can verify the token
   request(to.actor(), with.consul_forwarder, at::call::value,
           std::make_shared<const http::consul_call>(*std::move(call)))

@@ -8,6 +8,7 @@
 #include "http/auth/method_config.hpp"
 #include "http/grpc/calls.hpp"
 #include "http/records/acl/render_acl.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -83,9 +84,8 @@ void log_in(const open_request& to, const serving_parts& with,
   auto now = with.readers->newest();
   auto method = now->acl.auth_method(asked.auth_method);
   if (!method)
-    return refuse(to,
-                  fail(errc::denied, "ACL not found: auth method \"" +
-                                         asked.auth_method + "\" not found"));
+    return refuse(to, token_not_found("auth method \"" + asked.auth_method +
+                                      "\" not found"));
   if (asked.oidc)
     return log_in_with_oidc(to, with, asked, method, pretty);
   auto check = http::make_check(*method, asked.bearer, asked.now);

@@ -6,6 +6,7 @@
 #include "http/auth/oidc_exchange.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/denial.hpp"
 
 #include <algorithm>
@@ -50,7 +51,7 @@ private:
     const auto& allowed = settings_.redirect_uris;
     auto uri = std::ranges::find(allowed, step.redirect_uri);
     if (uri == allowed.end())
-      return model::permission_denied(
+      return permission_denied(
           "unauthorized redirect_uri: " + step.redirect_uri +
           " is not in the auth method's AllowedRedirectURIs");
     return http::sign_oidc_state(
@@ -65,14 +66,14 @@ private:
   result<http::oidc_login> resume_login() const {
     const auto& step = *request_.oidc;
     if (!step.issuer.empty() && step.issuer != settings_.jwt.url)
-      return model::permission_denied(
+      return permission_denied(
           "the Issuer of the code is not the auth method's provider");
     auto login = http::verify_oidc_state(*method_, step.state,
                                          step.client_nonce, request_.now);
     auto newest = with_->readers->newest();
     // Applying the log checks this again, for concurrent callbacks.
     if (login && newest->acl.is_used_login(login->id))
-      return model::permission_denied("the OAuth state has already been used");
+      return permission_denied("the OAuth state has already been used");
     return login;
   }
 
@@ -133,7 +134,7 @@ private:
         with_->readers->newest().shared()->acl.auth_method(method_->name);
     if (!current || *current != *method_)
       return refuse(to_,
-                    model::permission_denied(
+                    permission_denied(
                         "the auth method has changed; start the login again"));
     request_.description = "token created via OIDC login";
     if (!login_.meta_json.empty())

@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "http/replies.hpp"
 #include "http/routes/router.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -64,14 +65,9 @@ http::rendered_ptr apply_rate_limit(const serving_parts& with,
              verdict == rejected ? "true" : "false");
   if (verdict == tolerated)
     return nullptr;
-  // Clients recognize these two errors by Consul's texts.
   if (is_write && with.readers->source().raft.is_leader())
-    return http::error_reply(503,
-                             "rate limit exceeded for operation that can only "
-                             "be performed by the leader, try again later");
-  return http::error_reply(
-      429,
-      "rate limit exceeded, try again later or against a different server");
+    return http::error_reply(503, leader_rate_limited().text);
+  return http::error_reply(429, server_rate_limited().text);
 }
 
 http::rendered_ptr apply_rate_limit(const serving_parts& with,

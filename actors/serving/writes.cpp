@@ -16,7 +16,6 @@
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
-#include "storage/state/acl/template_writes.hpp"
 #include "storage/state/kv/tree_reads.hpp"
 #include "storage/state/migration/mirrored_hosts.hpp"
 #include "storage/state/migration/record.hpp"
@@ -255,8 +254,7 @@ void send_write(const open_request& to, const serving_parts& with,
   // A rollback may have begun since `send_home` read the state.
   if (!write && migrating && write.failure() == storage::fenced_write())
     return execute(to, with, std::move(*migrating));
-  if (!write && std::holds_alternative<model::acl_change>(asked.command) &&
-      storage::is_template_request_error(write.failure()))
+  if (!write && write.failure().cause == error_cause::invalid_template)
     return to.answer(http::error_reply(400, write.failure().text));
   if (!write)
     return conclude_write(to, asked.response, {.failure = write.failure()});

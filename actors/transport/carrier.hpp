@@ -68,7 +68,9 @@ public:
 
   /// Why the connection to this address is down. Empty if it is up or unused.
   /// Any thread.
-  virtual std::string last_failure(const std::string& address) { return {}; }
+  virtual std::optional<error> last_failure(const std::string& address) {
+    return {};
+  }
 
   /// Starts to listen and to connect.
   virtual void start() = 0;

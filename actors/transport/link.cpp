@@ -329,7 +329,7 @@ span link::round_trip(const std::string& address) {
   return found == core_->peers.end() ? span{} : found->second.to->round_trip();
 }
 
-std::string link::last_failure(const std::string& address) {
+std::optional<error> link::last_failure(const std::string& address) {
   return core_->failures.find(address);
 }
 

@@ -126,7 +126,7 @@ public:
   void limit_connections(int per_client) override;
   void set_gateways(const gateway_routes& routes) override;
   span round_trip(const std::string& address) override;
-  std::string last_failure(const std::string& address) override;
+  std::optional<error> last_failure(const std::string& address) override;
   void start() override;
   void stop() override;
 

@@ -1,8 +1,8 @@
 #include "actors/transport/link_channel.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/atoms.hpp"
 #include "actors/messages/remote.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <caf/actor_system.hpp>
@@ -152,14 +152,14 @@ void channel::submit(caf::atom_value target, caf::mailbox_element& what,
   if (what.mid.is_response() || !what.stages.empty())
     return refuse(by, caf::sec::runtime_error,
                   "this kind of message cannot be sent to another agent", unit);
+  const auto limit = core_->queue_max(by_);
   if (auto waiting = gauge_->load();
-      waiting >= core_->queue_max(by_) &&
-      (waiting >= 2 * core_->queue_max(by_) || !renews_session(what.content())))
-    return refuse(by, caf::sec::runtime_error,
-                  queue_full_text + std::to_string(waiting) +
-                      " bytes are pending for " + address_ + "; the limit is " +
-                      std::to_string(core_->queue_max(by_)),
-                  unit);
+      waiting >= limit &&
+      (waiting >= 2 * limit || !renews_session(what.content()))) {
+    auto detail = std::to_string(waiting) + " bytes are pending for " +
+                  address_ + "; the limit is " + std::to_string(limit);
+    return refuse(by, caf::sec::runtime_error, queue_full(detail).text, unit);
+  }
   bool is_request = what.mid.is_request();
   frame_header header{is_request ? frame_kind::request : frame_kind::message,
                       is_request ? ++next_id_ : 0,
@@ -432,7 +432,7 @@ bool channel::is_tls_optional() const {
   return tls && tls->can_dial() && !tls->dials();
 }
 
-void channel::on_lost(const std::string& why) {
+void channel::on_lost(const std::string& why, error_cause cause) {
   if (now_ == phase::ended)
     return;
   bool was_up = now_ == phase::up;
@@ -446,7 +446,7 @@ void channel::on_lost(const std::string& why) {
   lookup_.cancel();
   socket_ = nullptr;
   replaced_.reset();
-  core_->failures.set(address_, why);
+  core_->failures.set(address_, fail(errc::io, why, cause));
   fail_all(box_.shut(), why);
   tell_failure(was_up ? "connection lost" : "failed to connect", why);
 }

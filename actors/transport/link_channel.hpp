@@ -31,7 +31,8 @@ public:
   // dialler
   void on_up() override;
   void on_retired() override;
-  void on_lost(const std::string& why) override;
+  void on_lost(const std::string& why,
+               error_cause cause = error_cause::other) override;
 
 private:
   struct alarm;

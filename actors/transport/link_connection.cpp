@@ -164,10 +164,10 @@ void connection::reject(const error& why) {
   if (!dialled_)
     log::warn("agent.link: rejected a connection: from={} error=\"{}\"", peer_,
               why.text);
-  close(why.text);
+  close(why.text, why.cause);
 }
 
-void connection::close(const std::string& why) {
+void connection::close(const std::string& why, error_cause cause) {
   if (std::exchange(closed_, true))
     return;
   auto self = shared_from_this();
@@ -188,7 +188,7 @@ void connection::close(const std::string& why) {
              "the connection to " + peer_ + " was lost: " + why, &core_->on);
   core_->remove(self);
   if (auto who = who_.lock())
-    who->on_lost(why);
+    who->on_lost(why, cause);
   else if (!dialled_)
     log::debug("agent.link: connection closed: from={} reason=\"{}\"", peer_,
                why);

@@ -194,7 +194,7 @@ public:
   /// requests, and closes without a call of `on_lost`.
   virtual void on_retired() = 0;
   /// Called at most once, and from no method of the connection but `close`.
-  virtual void on_lost(const std::string& why) = 0;
+  virtual void on_lost(const std::string& why, error_cause cause) = 0;
 };
 
 class connection final : public fair_poll::guest,
@@ -239,7 +239,7 @@ public:
   void check_time(span now);
   /// Restarts the silence limit after a pause in which we could not listen.
   void forgive_silence(span now) { heard_ = now; }
-  void close(const std::string& why);
+  void close(const std::string& why, error_cause cause = error_cause::other);
 
 private:
   struct write_request;

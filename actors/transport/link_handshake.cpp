@@ -141,7 +141,9 @@ status connection::on_secure() {
   auto text = secure_->read();
   if (SSL_get_verify_result(secure_->raw()) ==
       X509_V_ERR_APPLICATION_VERIFICATION)
-    return fail(errc::denied, foreign_ca_text);
+    return fail(errc::denied,
+                "tls: the server's CA does not match the join token",
+                error_cause::foreign_ca);
   if (auto verdict = SSL_get_verify_result(secure_->raw());
       !secure_->failure().empty() && verdict != X509_V_OK)
     return fail(errc::denied, "tls: " + secure_->failure() + ": " +

@@ -23,9 +23,6 @@ inline constexpr char tls_first_byte = 0x16;
 /// Text that OpenSSL gets at once: the largest record (the same section).
 inline constexpr std::size_t tls_record_bytes = 16u << 10;
 
-inline constexpr const char* foreign_ca_text =
-    "tls: the server's CA does not match the join token";
-
 /// What a peer is by the certificate that it has presented.
 enum class peer_kind : std::uint8_t {
   unknown,

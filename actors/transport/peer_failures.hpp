@@ -1,7 +1,10 @@
 #pragma once
 
+#include "protocol/base/result.hpp"
+
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 
 namespace praetor::actors::io {
@@ -9,7 +12,7 @@ namespace praetor::actors::io {
 /// The latest connection error of each peer that is down. Any thread.
 class peer_failures {
 public:
-  void set(const std::string& address, const std::string& cause) {
+  void set(const std::string& address, const error& cause) {
     const std::lock_guard guard(mutex_);
     causes_[address] = cause;
   }
@@ -17,15 +20,15 @@ public:
     const std::lock_guard guard(mutex_);
     causes_.erase(address);
   }
-  std::string find(const std::string& address) const {
+  std::optional<error> find(const std::string& address) const {
     const std::lock_guard guard(mutex_);
     auto found = causes_.find(address);
-    return found == causes_.end() ? std::string() : found->second;
+    return found == causes_.end() ? std::nullopt : std::optional(found->second);
   }
 
 private:
   mutable std::mutex mutex_;
-  std::map<std::string, std::string> causes_;
+  std::map<std::string, error> causes_;
 };
 
 } // namespace praetor::actors::io

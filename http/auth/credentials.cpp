@@ -3,6 +3,7 @@
 #include "http/auth/jwt_check.hpp"
 #include "http/auth/oidc_provider.hpp"
 #include "http/auth/service_accounts.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::http {
 
@@ -10,10 +11,10 @@ result<credential_check_ptr> make_check(const model::acl_auth_method& by,
                                         std::string credentials, wall_ns now) {
   // An ID token proves nothing without the nonce of its own login.
   if (by.type == model::oidc_method_type)
-    return fail(errc::denied,
-                "Permission denied: auth method \"" + by.name +
-                    "\" has type oidc and accepts no bearer token; use the web "
-                    "UI or 'praetor login -type=oidc'");
+    return permission_denied(
+        "auth method \"" + by.name +
+        "\" has type oidc and accepts no bearer token; use the web "
+        "UI or 'praetor login -type=oidc'");
   if (by.type == "kubernetes") {
     auto settings = read_kubernetes_settings(by.config_json);
     if (!settings)

@@ -4,6 +4,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/model/acl/denial.hpp"
 
@@ -51,7 +52,7 @@ error code_exchange_error(const api_answer& response) {
   if ((response.status / 100 == 4 && response.status != 404 &&
        response.status != 405) ||
       text_of(oauth_body(response), "error") == "invalid_grant")
-    return model::permission_denied(text);
+    return permission_denied(text);
   return fail(errc::unavailable, text);
 }
 
@@ -63,7 +64,7 @@ error id_token_error(const std::string& cause) {
 status check_id_claims(const boost::json::value& claims,
                        const std::string& client_id, const std::string& nonce) {
   if (text_of(claims, "nonce") != nonce)
-    return model::permission_denied(
+    return permission_denied(
         "Token verification failed: Invalid ID token nonce");
   auto audiences = strings_of(member_of(claims, "aud"));
   if (text_of(claims, "aud") != client_id &&
@@ -115,8 +116,8 @@ result<check_step> oidc_exchange::on_tokens(const api_answer& response) {
   auto id_token = text_of(tokens, "id_token");
   // A user can cause this by removing the scope "openid" from the URL.
   if (id_token.empty())
-    return model::permission_denied("Token verification failed: "
-                                    "the provider returned no id_token");
+    return permission_denied("Token verification failed: "
+                             "the provider returned no id_token");
   access_token_ = printable(text_of(tokens, "access_token"));
   claims_ = unverified_claims(id_token);
   id_token_check_ = make_jwt_check(settings_.jwt, std::move(id_token), now_);

@@ -2,6 +2,7 @@
 
 #include "http/json/base64.hpp"
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/denial.hpp"
 
 #include <openssl/crypto.h>
@@ -65,8 +66,8 @@ result<oidc_login> verify_oidc_state(const model::acl_auth_method& method,
                                      std::string_view client_nonce,
                                      wall_ns now) {
   auto invalid =
-      model::permission_denied("Expired or missing OAuth state, "
-                               "or wrong ClientNonce; start the login again");
+      permission_denied("Expired or missing OAuth state, "
+                        "or wrong ClientNonce; start the login again");
   auto bytes = decode_base64url(encoded);
   if (!bytes)
     return invalid;

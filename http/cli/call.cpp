@@ -9,6 +9,7 @@
 #include "http/options.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <csignal>
 #include <istream>
@@ -200,8 +201,8 @@ client::client* call::connect(const char* problem) {
 int call::refuse(const std::string& text) {
   to.err << text << '\n';
   // Scripts that were written for Consul may compare the whole message.
-  if (client_ && self.command != "consul" && text.find("403 (") != text.npos &&
-      text.ends_with("ACL not found)"))
+  if (client_ && self.command != "consul" &&
+      is_token_not_found(client::denial_in(text)))
     to.err << "The request used " << token_origin(how, client_->how()) << ".\n";
   to.err << std::flush;
   return 1;
@@ -283,7 +284,7 @@ result<boost::json::value> fetch(const client::client& api,
   auto got = api.call_ok(what);
   if (!got)
     return got.failure();
-  return parse_json(got->body);
+  return parse_json_document(got->body);
 }
 
 const std::atomic<bool>& stop_requested() {

@@ -185,7 +185,7 @@ private:
   }
 
   std::size_t show(client::response& got) {
-    auto changes = parse_json(got.body);
+    auto changes = parse_json_document(got.body);
     if (!changes) {
       c_.refuse("Error reading the changes", changes);
       return 0;

@@ -1,6 +1,7 @@
 #include "http/cli/effects.hpp"
 
 #include "http/cli/text.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <unistd.h>
@@ -51,8 +52,7 @@ bool may_return(const boost::json::value& member) {
 bool means_absent(const result<client::response>& response) {
   return response &&
          (response->status == 404 ||
-          (response->status == 403 &&
-           response->body.find("ACL not found") != std::string::npos));
+          (response->status == 403 && is_token_not_found(response->body)));
 }
 
 result<client::response> read_token_by_secret(const client::client& api,

@@ -193,7 +193,7 @@ private:
       if (key.flags != semaphore_flags)
         return fail(errc::conflict,
                     "Existing key does not match semaphore use");
-      auto parsed = parse_json(key.value);
+      auto parsed = parse_json_document(key.value);
       if (!parsed)
         return parsed.failure();
       out.modify_index = key.modify_index;
@@ -259,7 +259,7 @@ result<keys_seen> look_at(const client::client& api, const std::string& key,
     return out;
   if (got->status != 200)
     return client::unexpected(*got);
-  auto parsed = parse_json(got->body);
+  auto parsed = parse_json_document(got->body);
   if (!parsed)
     return parsed.failure();
   for (const auto& v : items_of(*parsed)) {

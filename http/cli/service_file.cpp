@@ -35,7 +35,7 @@ bool has_ending(const std::string& name, std::string_view ending) {
 
 /// The object in JSON text; null counts as an empty one.
 result<json::object> object_in(std::string_view text) {
-  auto parsed = parse_json(text);
+  auto parsed = parse_json_document(text);
   if (!parsed)
     return parsed.failure();
   if (parsed->is_null())

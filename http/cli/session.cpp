@@ -41,7 +41,7 @@ kept_session::create(const client::client& api, const options& how) {
   auto got = api.call_ok(ask);
   if (!got)
     return got.failure();
-  auto parsed = parse_json(got->body);
+  auto parsed = parse_json_document(got->body);
   if (!parsed)
     return parsed.failure();
   return std::unique_ptr<kept_session>(

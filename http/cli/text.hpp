@@ -17,8 +17,6 @@
 
 namespace praetor::http::cli {
 
-using client::parse_json;
-
 /// Splits a list such as "a, b" and trims its items. Empty items are dropped.
 std::vector<std::string> split_list(std::string_view list, char separator);
 

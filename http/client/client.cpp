@@ -3,6 +3,7 @@
 #include "http/client/curl.hpp"
 #include "http/options.hpp"
 #include "http/record_path.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
@@ -130,11 +131,9 @@ void set_security(CURL* handle, const settings& how) {
     if (!value.empty())
       curl().easy_setopt(handle, option, value.c_str());
   };
-  trust_system_cas(handle);
-  // A configured CA replaces the system's, except for an HTTPS proxy.
-  if (!how.authorities.empty() || !how.ca_path.empty())
-    for (auto option : {CURLOPT_CAINFO, CURLOPT_CAPATH})
-      curl().easy_setopt(handle, option, nullptr);
+  const bool has_own_cas = !how.authorities.empty() || !how.ca_path.empty();
+  set_default_cas(handle, has_own_cas ? server_trust::callers_cas
+                                      : server_trust::system_cas);
   curl_blob trusted{const_cast<char*>(how.authorities.data()),
                     how.authorities.size(), CURL_BLOB_COPY};
   if (!how.authorities.empty())
@@ -279,12 +278,17 @@ error unexpected(const response& got) {
                   got.body + ")");
 }
 
+std::string_view denial_in(std::string_view message) {
+  constexpr std::string_view opening = "403 (";
+  auto start = message.find(opening);
+  if (start == std::string_view::npos || !message.ends_with(')'))
+    return {};
+  message.remove_suffix(1);
+  return message.substr(start + opening.size());
+}
+
 std::string explanation_of(const response& got) {
-  constexpr std::string_view forwarded = "rpc error making call: ";
-  auto text = trimmed(got.body);
-  while (text.starts_with(forwarded))
-    text.remove_prefix(forwarded.size());
-  return printable(text);
+  return printable(without_remote_prefix(trimmed(got.body)));
 }
 
 error explained(const response& got) {

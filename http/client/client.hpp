@@ -83,6 +83,8 @@ private:
 
 /// "Unexpected response code: N (BODY)".
 error unexpected(const response& got);
+/// The body, if `message` ends with that error for status 403; otherwise empty.
+std::string_view denial_in(std::string_view message);
 
 /// The printable body of an error response, without the marks of forwarding.
 std::string explanation_of(const response& got);

@@ -63,15 +63,17 @@ const curl_library& curl() {
   return library;
 }
 
-void trust_system_cas(CURL* handle) {
-  auto file = system_ca_file();
-  for (auto option : {CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO})
-    curl().easy_setopt(handle, option, file.empty() ? nullptr : file.c_str());
+void set_default_cas(CURL* handle, server_trust servers) {
+  auto bundle = system_ca_file();
+  const char* file = bundle.empty() ? nullptr : bundle.c_str();
   const char* directories = std::getenv("SSL_CERT_DIR");
   if (!directories || !*directories)
     directories = system_ca_directories;
-  for (auto option : {CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH})
-    curl().easy_setopt(handle, option, directories);
+  const bool is_system = servers == server_trust::system_cas;
+  curl().easy_setopt(handle, CURLOPT_PROXY_CAINFO, file);
+  curl().easy_setopt(handle, CURLOPT_PROXY_CAPATH, directories);
+  curl().easy_setopt(handle, CURLOPT_CAINFO, is_system ? file : nullptr);
+  curl().easy_setopt(handle, CURLOPT_CAPATH, is_system ? directories : nullptr);
 }
 
 } // namespace praetor::http::client

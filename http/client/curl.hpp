@@ -41,7 +41,10 @@ struct curl_library {
 /// loader's words.
 const curl_library& curl();
 
-/// Makes the handle verify servers and HTTPS proxies with the system's CAs.
-void trust_system_cas(CURL* handle);
+enum class server_trust : std::uint8_t { system_cas, callers_cas };
+
+/// Makes the handle verify HTTPS proxies with the system's CAs, and servers
+/// either with these or only with those that the caller then adds.
+void set_default_cas(CURL* handle, server_trust servers);
 
 } // namespace praetor::http::client

@@ -3,20 +3,18 @@
 // Parses JSON for API clients. Errors include the line and column.
 
 #include "http/client/client.hpp"
+#include "http/json/read.hpp"
 #include "protocol/base/result.hpp"
 
 #include <boost/json/value.hpp>
 
 namespace praetor::http::client {
 
-/// The value, or what is wrong with the text.
-result<boost::json::value> parse_json(std::string_view text);
-
 /// The JSON of a response. A status other than 200 is an error.
 inline result<boost::json::value> json_body(const result<response>& got) {
   if (!got)
     return got.failure();
-  return got->status == 200 ? parse_json(got->body) : unexpected(*got);
+  return got->status == 200 ? parse_json_document(got->body) : unexpected(*got);
 }
 
 /// As json_body, but the error is that of `explained`.

@@ -144,8 +144,9 @@ std::vector<health::finding> migration_findings(const json::value& report) {
   if (phase.empty() || phase == "none")
     return {};
   std::vector<health::finding> findings;
-  auto add = [&](severity level, std::string problem, const char* advice) {
-    findings.push_back({level, "migration", std::move(problem), advice});
+  auto add = [&](severity level, std::string problem, const char* advice,
+                 const char* job = "") {
+    findings.push_back({level, "migration", std::move(problem), advice, job});
   };
   const auto* see_status = "See: praetor migrate status";
   auto hosts = summarize_hosts(report, "ConsulHosts");
@@ -170,7 +171,9 @@ std::vector<health::finding> migration_findings(const json::value& report) {
         duration_in(copy, "LagSeconds") > migration_lag_max)
       add(severity::error, label + (": " + describe_copy(copy)),
           "Check Consul's servers. To change their addresses or the token, "
-          "run 'praetor migrate start' again.");
+          "run 'praetor migrate start' again.",
+          member == std::string_view("Replica") ? "migration-replication"
+                                                : "migration-mirror");
   }
   if (auto failure = text_of(report, "Failure"); !failure.empty())
     add(severity::warning,

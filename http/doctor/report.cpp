@@ -10,6 +10,7 @@
 #include "http/json/format.hpp"
 #include "http/json/members.hpp"
 #include "http/options.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/gossip/agent_tokens.hpp"
@@ -35,13 +36,11 @@ bool needs_local_servers(std::string_view path) {
   return !path.starts_with("/v1/agent/") && path.find("?dc=") == path.npos;
 }
 
-// The status is 500 for other errors too, so only the text identifies these.
 bool shows_lost_leader(std::string_view path,
                        const result<client::response>& response) {
   if (!needs_local_servers(path) || !response || response->status < 500)
     return false;
-  return response->body.ends_with("No cluster leader") ||
-         health::means_unreachable(response->body);
+  return is_no_leader(response->body) || is_no_server(response->body);
 }
 
 /// The JSON, or null after the reason was added to what is unknown.
@@ -53,9 +52,10 @@ json::value read(const api_reader& api, const char* what,
     return *std::move(got);
   if (shows_lost_leader(path, response))
     return nullptr; // the quorum check reports the cause
-  auto& failures =
-      response && response->status == 429 ? facts.rate_limited : facts.unknown;
-  failures.push_back(std::string(what) + ": " + got.failure().text);
+  facts.failed_reads.push_back(
+      {what, got.failure().text,
+       response ? static_cast<int>(response->status) : 0,
+       response && is_token_unresolved(response->body)});
   return nullptr;
 }
 
@@ -326,11 +326,11 @@ result<cluster_facts> read_facts(const api_reader& api) {
   bool has_leader = has_servers && !leader->body.starts_with("\"\"");
   cluster_facts facts;
   facts.has_leader = has_leader;
-  if (!has_servers && !leader->body.ends_with("No cluster leader"))
+  if (!has_servers && !is_no_leader(leader->body))
     facts.connection_failure = printable(leader->body);
   auto local = read_if_served(api, "agent jobs", "/v1/agent/jobs", facts);
   // Each further request would wait for a server to resolve its token.
-  if (!facts.connection_failure.empty() && !facts.unknown.empty())
+  if (!facts.connection_failure.empty() && !facts.failed_reads.empty())
     return facts;
   if (has_servers)
     for (const auto& one :
@@ -370,7 +370,7 @@ result<cluster_facts> gather(const api_reader& api) {
       });
   if (facts && leader_error)
     facts->has_leader = false;
-  if (facts && leader_error && health::means_unreachable(leader_error->body))
+  if (facts && leader_error && is_no_server(leader_error->body))
     facts->connection_failure = printable(leader_error->body);
   return facts;
 }

@@ -5,6 +5,7 @@
 #include "http/json/write.hpp"
 #include "http/scope.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/protobuf.hpp"
 
 #include <algorithm>
@@ -187,8 +188,7 @@ std::string features_message() {
 }
 
 grpc_code denial_code(rpc what, std::string_view text) {
-  // A denial may quote a name that the client has chosen.
-  if (text.find("Permission denied") <= text.find("ACL not found"))
+  if (!is_token_not_found(text))
     return grpc_code::permission_denied;
   if (what == rpc::logout)
     return grpc_code::ok; // a logout may be repeated

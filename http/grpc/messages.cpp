@@ -66,9 +66,7 @@ std::string bootstrap_message(const model::service& instance,
                               const proxy_location& location) {
   enum : std::uint8_t { service = 2, ns, partition, datacenter, config };
   enum : std::uint8_t { node_name = 8, access_logs, identity };
-  const auto& name = instance.kind == "connect-proxy"
-                         ? instance.proxy->destination_name
-                         : instance.name;
+  const auto& name = model::connect_target(instance);
   protobuf::message settings;
   std::string log;
   if (takes_defaults(instance)) {

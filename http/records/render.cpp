@@ -10,6 +10,7 @@
 #include "http/records/mesh/virtual_ips.hpp"
 #include "http/records/operator/encode_operator.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::http {
 namespace {
@@ -284,7 +285,7 @@ rendered_ptr render(const read_action& asked,
       return instead;
   auto* queries = std::get_if<model::prepared_list>(&answer.records);
   if (asked.query.kind == model::query_kind::prepared_get && queries->empty())
-    return without_source(error_reply(404, "Query not found"));
+    return without_source(error_reply(404, query_not_found().text));
   if (auto* instances = std::get_if<model::entry_list>(&answer.records);
       instances && asked.form != read_form::summaries) {
     bool has_checks = asked.query.kind != model::query_kind::catalog_service &&

@@ -78,23 +78,29 @@ export class Refusal extends Error {
 export const is_missing = error => error instanceof Refusal && error.status === 404;
 export const is_unavailable = error => error instanceof Refusal && error.status === 501;
 
+// An error may quote a name that a user has chosen, so these match only at its start.
+const cause_of = error => error.message.replace(/^(rpc error making call: )+/, '');
+export const is_denial = error => cause_of(error).startsWith('Permission denied');
+export const is_token_not_found = error =>
+  /^(ACL system must be bootstrapped[^:]*: )?ACL not found/.test(cause_of(error));
+
 // Explains an error to a person: a title, and the agent's own words.
 export function explain(error) {
   // A reverse proxy reports an unreachable agent with an HTML page.
   if (!(error instanceof Refusal) || (error.status >= 502 && error.message.startsWith('<')))
     return { title: 'The agent cannot be reached',
              text: 'The agent or the network is down. This page retries automatically.' };
-  const text = error.message.replace(/^(rpc error making call: )+/, '');
-  if (/no cluster leader/i.test(text))
+  const text = cause_of(error);
+  if (/^No cluster leader/.test(text))
     return { title: 'The cluster has no leader',
              text: 'The servers have lost quorum, or an election is in progress.' };
-  if (/no known .*servers/i.test(text))
+  if (/^(No known Consul servers|no server can be reached)/.test(text))
     return { title: 'This agent cannot reach any server',
              text: 'Start the servers, or check the network and the agent’s retry_join.' };
-  if (/no path to datacenter/i.test(text))
+  if (/^No path to datacenter/.test(text))
     return { title: 'No path to this datacenter',
              text: `This agent knows no server in “${place.datacenter}”.` };
-  if (/ACL not found/.test(text))
+  if (is_token_not_found(error))
     return { title: 'ACL token not found',
              text: `The token does not exist in “${place.datacenter}”, or it has expired. `
                  + 'Set another token at the top right.' };

@@ -1,7 +1,7 @@
 // Configuration entries: the list of all kinds, and the page of one entry.
 
 import { h } from './view.js';
-import { access, get, poll } from './api.js';
+import { access, get, is_denial, poll } from './api.js';
 import { filter_select, passes } from './filters.js';
 import { crumbs, filter_box, heading, link, matches, none, not_yet, notice, url } from './parts.js';
 import { draw_record, open_record } from './record.js';
@@ -15,7 +15,7 @@ const POLL_MS = 30_000;
 const id_of = view => view.query.has('new') ? '' : view.name || null;
 
 const read_kind = (view, kind) => get(`/v1/config/${kind}`, {}, view.signal).catch(error => {
-  if (!/Permission denied/.test(error.message)) throw error;
+  if (!is_denial(error)) throw error;
   access.filtered = true;
 });
 

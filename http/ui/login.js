@@ -1,6 +1,6 @@
 // Single sign-on. The whole tab goes to the provider, which returns it to oidc/callback.
 
-import { TOKEN_KEY, access, ask, explain, root, token } from './api.js';
+import { TOKEN_KEY, access, ask, explain, is_token_not_found, root, token } from './api.js';
 
 const CALLBACK_PATH = root + 'oidc/callback';
 // Only the tab that started a login can complete it.
@@ -85,7 +85,7 @@ export async function sign_out({ secret, dc }) {
   try {
     await ask('/v1/acl/logout', { method: 'POST', query: { dc }, as: secret });
   } catch (error) {
-    if (!/ACL not found|does not exist/.test(error.message))
+    if (!is_token_not_found(error))
       return `The token is removed from this browser, but not revoked: ${reason(error)}`;
   }
   return 'You are signed out.';

@@ -32,23 +32,36 @@ enum class errc : unsigned char {
   internal,    // a bug that praetor survived
 };
 
+/// Identifies the errors for which a caller has a remedy of its own. It does
+/// not leave the process; protocol/base/errors.hpp has the errors that do.
+enum class error_cause : unsigned char {
+  other,
+  agent_rate_limit,   // `limits.rpc_rate` has rejected a request
+  foreign_ca,         // a server's CA is not that of the join token
+  invalid_template,   // an ACL template, or a link to one
+  no_private_address, // the host has no private IPv4 address, or several
+  two_agents,         // a node runs both Consul and praetor
+};
+
 struct error {
   errc code = errc::internal;
   std::string text;
+  error_cause cause = error_cause::other;
 
   friend bool operator==(const error&, const error&) = default;
 };
 
 /// Cold: the compiler moves the ways to a failure out of the code that runs,
 /// and inlines nothing there.
-[[gnu::cold]] inline error fail(errc code, std::string text) {
+[[gnu::cold]] inline error fail(errc code, std::string text,
+                                error_cause cause = error_cause::other) {
   PRAETOR_ASSERT(code != errc::ok);
-  return {code, std::move(text)};
+  return {code, std::move(text), cause};
 }
 
 /// The same failure, with what failed in front of its text.
 [[gnu::cold]] inline error named(const std::string& what, const error& why) {
-  return fail(why.code, what + ": " + why.text);
+  return fail(why.code, what + ": " + why.text, why.cause);
 }
 
 [[gnu::cold]] inline error bad_input(std::string text) {

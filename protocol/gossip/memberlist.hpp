@@ -23,6 +23,11 @@ inline constexpr const char* peer_is_consul =
     "the peer is a Consul agent; praetor and Consul agents cannot join one "
     "another; see 'praetor migrate'";
 
+/// Whether this is the cause of a failed join, which begins with the address.
+inline bool has_reached_consul(std::string_view join_failure) {
+  return join_failure.ends_with(peer_is_consul);
+}
+
 /// Why an exchange fails if the peer may or may not be a Consul agent.
 inline constexpr const char* peer_closed_stream =
     "the peer closed the connection without a response";

@@ -134,7 +134,8 @@ void judge_disk(const agent_facts& one, findings& out) {
         {severity::warning, "disk",
          "Server " + one.name +
              " failed to write a Raft snapshot, so its Raft log keeps growing.",
-         "Check its log. The disk needs space for another copy of the state."});
+         "Check its log. The disk needs space for another copy of the state.",
+         "raft-snapshot"});
   if (one.damaged_history_files > 0)
     out.push_back(
         {severity::warning, "history",

@@ -97,6 +97,13 @@ struct dns_facts {
   std::string problem; // such as "cannot read any node"; empty: none
 };
 
+struct failed_read {
+  std::string subject; // such as "backups"
+  std::string cause;
+  int status = 0; // of the HTTP response; 0: there was none
+  bool is_token_unresolved = false;
+};
+
 struct finding;
 
 struct cluster_facts {
@@ -122,10 +129,7 @@ struct cluster_facts {
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.
   std::optional<std::int64_t> upgrade_seconds;
-  /// What could not be asked, with the reason: "backups: Permission denied".
-  std::vector<std::string> unknown;
-  /// The reads that failed with status 429, in the form of `unknown`.
-  std::vector<std::string> rate_limited;
+  std::vector<failed_read> failed_reads;
 };
 
 // -- findings -----------------------------------------------------------------
@@ -137,6 +141,8 @@ struct finding {
   std::string check;  // one word that stays the same: "disk"
   std::string what;   // what is wrong, and with whom
   std::string advice; // what to do next
+  /// The background job whose failure this describes, if not named `check`.
+  std::string job = {};
   friend bool operator==(const finding&, const finding&) = default;
 };
 
@@ -147,8 +153,6 @@ inline constexpr const char* connection_advice =
     "servers run, retry_join, the firewall for the server port, and the "
     "servers' advertise_addr and advertise_ports.";
 
-/// Whether this is the error of an agent that reaches no server.
-bool means_unreachable(std::string_view error_text);
 /// "a, b, c, d, e and 2 more".
 std::string listed(const std::vector<std::string>& names);
 

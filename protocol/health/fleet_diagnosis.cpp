@@ -1,5 +1,6 @@
 #include "protocol/health/fleet_diagnosis.hpp"
 
+#include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 
 #include <algorithm>
@@ -33,39 +34,29 @@ std::string describe_group(const problem_group& group) {
 bool restates(const agent_problem& problem, const finding& known) {
   if (known.level > problem.level)
     return false;
-  if (problem.check == "raft-snapshot")
-    return known.what.find("a Raft snapshot") != std::string::npos;
-  if (known.check == "migration")
-    return problem.check.starts_with("migration-") &&
-           known.what.ends_with(
-               problem.what.substr(problem.what.find(": ") + 1));
+  if (!known.job.empty())
+    return known.job == problem.check;
   return known.check == problem.check &&
          (known.check == "rpc" || known.check == "backups" ||
           known.check == "peering");
 }
 
 const char* advice_for_failed_read(const cluster_facts& facts,
-                                   const std::string& failure) {
-  auto has = [&](const char* text) {
-    return failure.find(text) != std::string::npos;
-  };
+                                   const failed_read& read) {
+  if (read.status == 429)
+    return "Retry, or raise limits.request_limits or limits.rpc_rate.";
   if (!facts.connection_failure.empty())
     return "This agent cannot resolve tokens without a server. Use its "
            "acl.tokens.agent_recovery token, or run doctor on a server.";
-  if (has("primary-dc-down"))
+  if (read.is_token_unresolved)
     return "The primary datacenter cannot be reached to resolve the token. "
            "Check retry_join_wan or primary_gateways.";
-  if (has("Permission denied") || has("ACL not found") || has("403"))
+  if (read.status == 403)
     return doctor_token_advice;
   return "Retry, or run doctor on another server.";
 }
 
 } // namespace
-
-bool means_unreachable(std::string_view error_text) {
-  return error_text.ends_with("No known Consul servers") ||
-         error_text.find("no server can be reached") != std::string_view::npos;
-}
 
 std::string listed(const std::vector<std::string>& names) {
   constexpr std::size_t names_max = 5;
@@ -91,7 +82,7 @@ finding explain_missing_leader(const cluster_facts& facts) {
   for (const auto& agent : facts.agents) {
     servers += agent.is_server ? 1 : 0;
     silent += agent.silence.empty() ? 0 : 1;
-    stopped += agent.silence.ends_with("onnection refused") ? 1 : 0;
+    stopped += is_connection_refused(agent.silence) ? 1 : 0;
     if (agent.is_leader)
       leader = agent.name;
   }
@@ -164,12 +155,9 @@ void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
   if (facts.fleet.is_filtered)
     add(severity::warning, {"some agents"}, "the token may not read them",
         doctor_token_advice);
-  for (const auto& read : facts.rate_limited)
-    out.push_back(
-        {severity::warning, "access", "Failed to read " + read,
-         "Retry, or raise limits.request_limits or limits.rpc_rate."});
-  for (const auto& read : facts.unknown)
-    out.push_back({severity::warning, "access", "Failed to read " + read,
+  for (const auto& read : facts.failed_reads)
+    out.push_back({severity::warning, "access",
+                   "Failed to read " + read.subject + ": " + read.cause,
                    advice_for_failed_read(facts, read)});
 }
 

@@ -11,7 +11,8 @@ namespace praetor {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, error& x) {
-  auto& [code, text] = x;
+  // Earlier releases cannot decode the cause.
+  auto& [code, text, local_cause] = x;
   return f(code, text);
 }
 

@@ -117,6 +117,12 @@ struct service {
   friend bool operator==(const service&, const service&) = default;
 };
 
+/// The service that an instance serves in the mesh: a sidecar's destination.
+inline const std::string& connect_target(const service& instance) {
+  return instance.kind == "connect-proxy" ? instance.proxy->destination_name
+                                          : instance.name;
+}
+
 namespace check_status {
 inline constexpr const char* passing = "passing";
 inline constexpr const char* warning = "warning";

@@ -3,6 +3,7 @@
 // or when its disk hangs (section 3.10).
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/raft/core.hpp"
 
 #include <algorithm>
@@ -118,7 +119,7 @@ node_id core::best_successor() const {
 
 status core::transfer_leadership(const node_id& to) {
   if (role_ != role::leader)
-    return fail(errc::no_leader, "No cluster leader");
+    return no_leader();
   auto next = to.empty() ? best_successor() : to;
   if (next == settings_.self || !members().is_voter(next))
     return fail(

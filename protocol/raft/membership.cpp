@@ -3,6 +3,7 @@
 // the new always share a server and cannot elect two leaders in one term.
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/raft/core.hpp"
 
 #include <utility>
@@ -51,7 +52,7 @@ void core::follow_members(log_index next) {
 std::optional<error>
 core::change_obstacle(const membership_change& change) const {
   if (role_ != role::leader)
-    return fail(errc::no_leader, "No cluster leader");
+    return no_leader();
   if (is_transferring())
     return fail(errc::unavailable,
                 "Raft: leadership is being transferred to " + lead_.successor);

@@ -3,6 +3,7 @@
 // the quorum's last answers guarantee that nobody else leads yet (the lease).
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/raft/core.hpp"
 
 #include <utility>
@@ -12,7 +13,7 @@ namespace praetor::raft {
 status core::read(std::uint64_t ticket, instant now) {
   see(now);
   if (role_ != role::leader)
-    return fail(errc::no_leader, "No cluster leader");
+    return no_leader();
   if (reads_waiting() >= settings_.reads_max)
     return fail(errc::unavailable,
                 "Raft: " + std::to_string(settings_.reads_max) +

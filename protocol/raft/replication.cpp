@@ -2,6 +2,7 @@
 // of entries (section 5.4).
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/raft/core.hpp"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace praetor::raft {
 result<log_index> core::propose(std::shared_ptr<const std::string> data) {
   PRAETOR_ASSERT(data != nullptr);
   if (role_ != role::leader)
-    return fail(errc::no_leader, "No cluster leader");
+    return no_leader();
   if (is_transferring())
     return fail(errc::unavailable,
                 "Raft: leadership is being transferred to " + lead_.successor);

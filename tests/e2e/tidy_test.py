@@ -27,5 +27,23 @@ def size_limits(home):
         equal(output.count("lines; the limit"), findings, output)
 
 
+@test("the text of an error may not be searched")
+def error_searches(home):
+    (home / "protocol").mkdir()
+    for line, findings in (
+            ('ok.failure().text.find("denied");', 1),
+            ("cause.text.ends_with(overload_text);", 1),
+            ('reply.failure.text == "gone";', 1),
+            ('response.body->ends_with("No cluster leader");', 1),
+            ("reply.body.ends_with(no_leader().text);", 1),
+            ('refusal.body().find("down");', 1),
+            ("is_no_leader(response.body);", 0),
+            ('response.body.starts_with("true");', 0),
+            ('// failure.text.find("denied")', 0)):
+        (home / "protocol/a.cpp").write_text(line + "\n")
+        _, output = do(sys.executable, SOURCES / "scripts/tidy.py", home)
+        equal(output.count("the text of an error"), findings, line)
+
+
 if __name__ == "__main__":
     main()

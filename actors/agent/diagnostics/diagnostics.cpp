@@ -239,8 +239,8 @@ struct report_collection {
     report.status = status;
     report.body = body;
     if (auto cause = context->carrier->last_failure(report.address);
-        status == 0 && !cause.empty())
-      report.body += ": " + cause;
+        status == 0 && cause)
+      report.body += ": " + cause->text;
     if (--pending == 0)
       respond(http::render_server_reports(reports, query.shape, query.pretty));
   }

@@ -4,6 +4,7 @@
 #include "actors/gossip/member_tags.hpp"
 #include "actors/messages/common_jobs.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/health/diagnosis.hpp"
 
 #include <caf/send.hpp>
@@ -114,9 +115,8 @@ std::string health_monitor::connection_failure() const {
     return {};
   for (const auto* pool : {&servers_, &wan_servers_})
     for (const auto& [name, server] : *pool)
-      if (auto cause = context_->carrier->last_failure(server.rpc);
-          !cause.empty())
-        return (name + " at " + server.rpc + ": ").append(cause);
+      if (auto cause = context_->carrier->last_failure(server.rpc))
+        return (name + " at " + server.rpc + ": ").append(cause->text);
   return {};
 }
 
@@ -143,8 +143,8 @@ void health_monitor::probe_servers() {
              auto& jobs = context_->published->jobs;
              auto now = context_->time->now();
              next_probe_ = now + schedule_.interval() / 20;
-             const bool was_cut_off = std::exchange(
-                 is_cut_off_, health::means_unreachable(response.body));
+             const bool was_cut_off =
+                 std::exchange(is_cut_off_, is_no_server(response.body));
              if (is_cut_off_)
                return jobs.fail(client_rpc_job, response.body);
              jobs.succeed(client_rpc_job);
@@ -196,7 +196,7 @@ void health_monitor::collect_problems() {
               : std::nullopt;
     const bool is_consequence = is_cut_off_ &&
                                 job.name != client_rpc_job.name &&
-                                health::means_unreachable(job.last_error);
+                                is_no_server(job.last_error);
     if (job.is_problem(now) && !is_consequence &&
         seen.insert(job.name + job.last_error).second)
       found.push_back(problem_of(job, now));

@@ -179,8 +179,9 @@ void sign_workload_csr(connect_ca_ptr self,
       [respond, lease](auto& issued) {
         if (issued)
           return respond(http::text_reply(issued->certificate));
-        auto& [code, text] = issued.failure();
-        respond(http::error_reply(code == errc::bad_input ? 400 : 503, text));
+        auto& failure = issued.failure();
+        respond(http::error_reply(failure.code == errc::bad_input ? 400 : 503,
+                                  failure.text));
       });
 }
 

@@ -351,10 +351,12 @@ private:
     // in praetor, and must not prevent the cut-over.
     bool has_failed =
         has_temporary_error_ && tracked_.error_target == mirror_side::praetor;
+    auto cause =
+        plan_.has_two_agents ? error_cause::two_agents : error_cause::other;
     auto waiters = std::exchange(tracked_.current_waiters, {});
     release();
     for (const auto& waiter : waiters)
-      waiter(has_failed ? fail(errc::unavailable, error_) : status());
+      waiter(has_failed ? fail(errc::unavailable, error_, cause) : status());
     self_->send(self_, at::flush::value);
   }
 

@@ -218,7 +218,8 @@ void forward_to_server(http_session_ptr self, bool is_for_other_dc = false) {
     if (!is_for_other_dc)
       note_server_response(services, reply);
     if (reply.failure.code != errc::ok)
-      services.measured->count(reply.failure.text == rate_exceeded
+      services.measured->count(reply.failure.cause ==
+                                       error_cause::agent_rate_limit
                                    ? "client.rpc.exceeded"
                                    : "client.rpc.failed",
                                services.time->now());

@@ -6,6 +6,7 @@
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/transport/link_frame.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -69,8 +70,7 @@ bool finish_upload_step(http_session_ptr self, const http::rendered& response) {
   }
   // An earlier release takes the first chunk for a truncated archive.
   if (stream.mode == stream_direction::upload && stream.id.empty() &&
-      stream.via && response.body &&
-      response.body->ends_with("unexpected EOF")) {
+      stream.via && response.body && is_truncated_archive(*response.body)) {
     stream.mode = stream_direction::buffered_upload;
     stream.offset = 0;
     return true;

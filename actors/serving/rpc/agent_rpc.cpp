@@ -4,13 +4,14 @@
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "http/records/definitions/later_records.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
 
 // Agents of all releases distinguish only these three failures.
 error error_for_agent(bool is_denied, const std::string& text) {
-  if (text == no_leader().text)
+  if (is_no_leader(text))
     return no_leader();
   return fail(is_denied ? errc::denied : errc::unavailable, text);
 }
@@ -21,11 +22,12 @@ error error_of(const remote_reply& rejection) {
 
 // The other members name sessions and keys that the agent may not read.
 model::outcome outcome_for_agent(const model::outcome& outcome) {
-  const auto& [code, text] = outcome.failure;
-  if (code == errc::ok)
+  const auto& failure = outcome.failure;
+  if (failure.code == errc::ok)
     return {.accepted = outcome.accepted};
   return {.accepted = false,
-          .failure = error_for_agent(code == errc::denied, text)};
+          .failure =
+              error_for_agent(failure.code == errc::denied, failure.text)};
 }
 
 // Calls `read` once the token's rights are known, and responds with its result.
@@ -152,7 +154,7 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
     return promise;
   self->state.calls.at(call->number).on_outcome = conclude;
   if (!logged || !is_agent_command(logged->what)) {
-    refuse(*call, model::permission_denied(
+    refuse(*call, permission_denied(
                       "an agent may not send this type of write to a server"));
     return promise;
   }

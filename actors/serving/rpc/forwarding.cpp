@@ -6,6 +6,7 @@
 #include "http/read_action.hpp"
 #include "http/replies.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -60,9 +61,9 @@ remote_request to_remote(const http_services& services,
 
 http::rendered_ptr from_remote(const remote_reply& given,
                                const http::request& asked) {
-  if (const auto& [code, text] = given.failure; code != errc::ok)
-    return http::error_reply(
-        text.find(queue_full_text) == std::string::npos ? 500 : 503, text);
+  if (const auto& failure = given.failure; failure.code != errc::ok)
+    return http::error_reply(is_queue_full(failure.text) ? 503 : 500,
+                             failure.text);
   auto what = std::make_shared<http::rendered>();
   what->status = given.status;
   what->content_type = given.content_type;

@@ -8,6 +8,7 @@
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/transport/reply_parts.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -19,21 +20,15 @@ using client_job = server_client_state::job;
 using job_ptr = server_client_state::job_ptr;
 using server = server_client_state::server;
 
-error no_servers() {
-  return fail(errc::no_leader, "No known Consul servers"); // Consul's words
-}
-
 // Names the lowest address, so that all agents report the same text.
-error no_reachable_server(const server_client_state& state) {
+error unreachable_servers(const server_client_state& state) {
   std::string reason;
   for (const auto& candidate : state.servers)
-    if (auto cause = state.carrier->last_failure(candidate.address);
-        !cause.empty()) {
-      cause = ": " + candidate.address + ": " + cause;
-      reason = reason.empty() ? cause : std::min(reason, cause);
+    if (auto failure = state.carrier->last_failure(candidate.address)) {
+      auto detail = candidate.address + ": " + failure->text;
+      reason = reason.empty() ? detail : std::min(reason, detail);
     }
-  return fail(errc::no_leader,
-              "rpc error making call: no server can be reached" + reason);
+  return no_reachable_server(reason);
 }
 
 // Asks again a little later, whoever is first then.
@@ -70,7 +65,7 @@ void on_lost_reply(server_client_ptr self, const job_ptr& one,
   if (!never_left && one->changes_nothing && one->losses++ < lost_questions_max)
     one->until = self->state.time->now() + self->state.leader_wait;
   if (never_left || one->changes_nothing)
-    return hold(self, one, no_reachable_server(self->state));
+    return hold(self, one, unreachable_servers(self->state));
   one->give_up(fail(errc::in_doubt,
                     "the connection to the server was lost during the "
                     "request; it may or may not have been applied"));
@@ -103,7 +98,7 @@ void connect_to_first(server_client_state& state) {
 void send(server_client_ptr self, const job_ptr& one) {
   auto& state = self->state;
   if (state.servers.empty())
-    return one->give_up(no_servers());
+    return one->give_up(no_known_server());
   if (state.time->now() >= state.rebalance_due)
     shuffle(state);
   connect_to_first(state);
@@ -128,7 +123,7 @@ void begin(server_client_ptr self, bool changes_nothing,
            std::function<void(const job_ptr&)> how,
            std::function<void(error)> give_up, bool is_limited = true) {
   if (is_limited && is_over_limit(self->state))
-    return give_up(fail(errc::unavailable, rate_exceeded));
+    return give_up(agent_rate_limited());
   auto one = std::make_shared<client_job>();
   one->until = self->state.time->now() + self->state.leader_wait;
   one->changes_nothing = changes_nothing;
@@ -142,7 +137,7 @@ bool lacks_leader(const Reply& given) {
   return given.failure.code == errc::no_leader;
 }
 bool lacks_leader(const remote_reply& given) {
-  return given.status == 500 && given.body.ends_with(no_leader().text);
+  return given.status == 500 && is_no_leader(given.body);
 }
 bool lacks_leader(const remote_packet&) {
   return false;
@@ -265,7 +260,7 @@ bool may_take_long(const remote_request& request) {
 }
 
 remote_reply failure_reply(error cause) {
-  if (cause.text != rate_exceeded)
+  if (cause.cause != error_cause::agent_rate_limit)
     return refusal<remote_reply>(std::move(cause));
   remote_reply reply;
   reply.status = 429;

@@ -9,9 +9,6 @@
 
 namespace praetor::actors {
 
-/// Consul's error for a request beyond `limits.rpc_rate`.
-inline constexpr const char* rate_exceeded = "RPC rate limit exceeded";
-
 /// The name under which carriers know a server's gateway.
 inline constexpr auto cluster_client_name = caf::atom("gateway");
 

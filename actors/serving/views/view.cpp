@@ -2,6 +2,7 @@
 
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 
@@ -29,7 +30,7 @@ bool is_view_data(const view_snapshot& reply) {
 bool is_temporary_failure(const view_snapshot& reply) {
   auto& response = *reply.content->response();
   return (response.status >= 500 || response.status == 429) &&
-         !(response.body && response.body->ends_with("Query not found"));
+         !(response.body && is_query_not_found(*response.body));
 }
 
 // Rounds up, so that many clients time out in few groups.

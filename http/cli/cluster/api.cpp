@@ -25,7 +25,7 @@ cluster_response(const client::client& api,
     return response.failure();
   auto text = trimmed(response->body);
   if (response->status == 200)
-    return parse_json(text.empty() ? "null" : text);
+    return parse_json_document(text.empty() ? "null" : text);
   if (text.empty() && response->status == 404)
     return fail(errc::unsupported, "the agent is Consul or an earlier release "
                                    "of praetor, and lacks this command");

@@ -182,7 +182,7 @@ int connect_ca_set(call& c) {
   auto text = client::read_text(file);
   if (!text)
     return c.refuse("Error reading config file", text);
-  auto parsed = parse_json(*text);
+  auto parsed = parse_json_document(*text);
   auto config = parsed ? read_record(authority_layout, *parsed)
                        : result<json::object>(parsed.failure());
   if (!config)

@@ -56,7 +56,7 @@ result<std::string> find_agent(const client::client& api,
   auto got = api.call(api.write("GET", "/v1/agent/self"));
   if (!got)
     return got.failure();
-  if (auto self = parse_json(got->body); self && got->status == 200) {
+  if (auto self = parse_json_document(got->body); self && got->status == 200) {
     auto& ports = member_of(member_of(*self, "xDS"), "Ports");
     auto port = [&](auto* name) {
       return member_of(ports, name) == -1 ? 0 : number_of(ports, name);

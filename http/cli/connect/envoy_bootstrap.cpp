@@ -160,7 +160,7 @@ status add_given(const json::value& config, const char* key, json::array& to) {
   auto text = text_of(config, key);
   if (text.empty())
     return {};
-  auto all = parse_json("[" + text + "]");
+  auto all = parse_json_document("[" + text + "]");
   if (!all)
     return named(key, all.failure());
   for (auto& one : all->get_array())
@@ -325,7 +325,7 @@ result<json::value> fill_template(std::string text,
     text.replace(at, end + 2 - at, quoted, 1, quoted.size() - 2);
     at += quoted.size() - 2;
   }
-  return parse_json(text);
+  return parse_json_document(text);
 }
 
 result<std::string> resolve(const std::string& host) {

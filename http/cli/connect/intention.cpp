@@ -51,7 +51,7 @@ read_intentions(const std::vector<std::string>& files) {
     auto text = client::read_text(file);
     if (!text)
       return text.failure();
-    auto parsed = parse_json(*text);
+    auto parsed = parse_json_document(*text);
     auto one = parsed ? read_record(intention_layout, *parsed)
                       : result<json::object>(parsed.failure());
     if (!one)
@@ -276,7 +276,7 @@ int intention_get(call& c) {
   if (got->status != 200)
     return c.refuse("Error reading the intention: Unexpected response " +
                     std::to_string(got->status) + ": " + got->body);
-  auto parsed = parse_json(got->body);
+  auto parsed = parse_json_document(got->body);
   if (!parsed)
     return c.refuse("Error reading the intention", parsed);
   c.report(*parsed);

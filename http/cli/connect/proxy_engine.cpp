@@ -3,6 +3,7 @@
 #include "http/cli/connect/envoy_bootstrap.hpp"
 #include "http/json/read.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <condition_variable>
 #include <mutex>
@@ -185,7 +186,7 @@ private:
           std::make_unique<question_thread>(api_, one, inbox_, engine_);
     // An agent without servers also responds with 403, which is no revocation.
     if (round.refusal && round.refusal->status() == 403 &&
-        round.refusal->body().find("primary-dc-down") == std::string::npos)
+        !is_token_unresolved(round.refusal->body()))
       deny_inbound();
     if (round.refusal)
       return fail(errc::denied, round.refusal->body());

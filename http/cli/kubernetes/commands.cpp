@@ -98,7 +98,7 @@ result<boost::json::value> fetch_for_pod(const client::client& api,
   // Autopilot responds with 429 while any server is unhealthy.
   if (response->status != 200 && response->status != 429)
     return client::unexpected(*response);
-  return parse_json(response->body);
+  return parse_json_document(response->body);
 }
 
 int kubernetes_ready(call& c) {

@@ -113,7 +113,7 @@ client::request for_any_key(client::request request) {
 }
 
 result<std::vector<kv_import_entry>> read_kv_entries(std::string_view text) {
-  auto parsed = parse_json(text);
+  auto parsed = parse_json_document(text);
   if (!parsed)
     return unreadable(parsed.failure().text);
   std::vector<kv_import_entry> out;

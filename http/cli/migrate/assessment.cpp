@@ -274,7 +274,7 @@ result<assessment> assess_consul(const consul_getter& get) {
     return response.failure();
   if (response->status != 200)
     return client::unexpected(*response);
-  auto self = parse_json(response->body);
+  auto self = parse_json_document(response->body);
   if (!self || text_at_path(*self, "Config/Version").empty())
     return bad_input("the response is not that of a Consul agent");
   if (!text_at_path(*self, "Member/Tags/praetor").empty())

@@ -37,7 +37,7 @@ result<json::value> fetch_migration(const client::client& api,
   if (!response)
     return response.failure();
   if (response->status == 200)
-    return parse_json(response->body);
+    return parse_json_document(response->body);
   if (response->status == 404)
     return fail(errc::not_found,
                 "this agent has no migration API, so it probably runs "

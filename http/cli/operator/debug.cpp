@@ -78,7 +78,7 @@ std::string utc_now() {
 }
 
 std::string indented_json(const std::string& text) {
-  auto parsed = parse_json(text);
+  auto parsed = parse_json_document(text);
   return parsed ? indented(*parsed, "\t") : text;
 }
 
@@ -300,7 +300,7 @@ int debug(call& c) {
     return c.refuse(failed +
                     "error querying target agent: " + self.failure().text +
                     ". verify connectivity and agent address");
-  auto parsed = parse_json(self->body);
+  auto parsed = parse_json_document(self->body);
   if (!parsed)
     return c.refuse(failed + parsed.failure().text);
   auto& allowed = member_of(member_of(*parsed, "DebugConfig"), "EnableDebug");

@@ -32,7 +32,7 @@ result<json::value> fetch_peering(const client::client& api,
   request.id = name;
   auto response = api.call(request);
   if (response && response->status == 200)
-    return parse_json(response->body);
+    return parse_json_document(response->body);
   if (response && response->status == 404)
     return fail(errc::not_found, "No peering with name " + name + " found.");
   auto cause = response ? client::unexpected(*response) : response.failure();

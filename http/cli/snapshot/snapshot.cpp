@@ -60,7 +60,7 @@ result<std::string> extended_file_name(const client::client& api,
 
 /// What a restore of parts has changed, as the agent tells it.
 std::string restored_parts(const std::string& told, bool is_dry_run) {
-  auto parts = parse_json(told);
+  auto parts = parse_json_document(told);
   std::string text;
   if (parts)
     for (auto& one : items_of(*parts))
@@ -143,10 +143,10 @@ int snapshot_restore(call& c) {
   auto done = upload_snapshot(*api, ask, *file, c.to.err);
   if (!done)
     return c.refuse("Error restoring snapshot", done);
-  if (auto findings = parse_json(done->headers["x-praetor-findings"]))
+  if (auto findings = parse_json_document(done->headers["x-praetor-findings"]))
     for (const auto& finding : strings_of(*findings))
       c.to.err << "[WARN] " << printable(finding) << '\n';
-  auto parts = parse_json(done->body); // a full restore has none
+  auto parts = parse_json_document(done->body); // a full restore has none
   c.report(parts ? *parts : boost::json::array());
   if (!only.empty()) {
     if (!c.wants_json())

@@ -3,6 +3,7 @@
 #include "http/json/field_writer.hpp"
 #include "http/records/acl/templated_policies.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/acl/acl_fields.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
@@ -183,10 +184,11 @@ rendered_ptr missing(const read_action& asked, modify_index index) {
                        std::string("failed acl ") + name + " lookup: " + fault);
   if (kind == acl_kind::policy || kind == acl_kind::policy_of_name)
     return with_index(
-        text_reply("Requested policy does not exist: ACL not found", 404),
+        text_reply("Requested policy does not exist: " + token_not_found().text,
+                   404),
         index);
   if (kind == acl_kind::token || kind == acl_kind::token_of_secret)
-    return with_index(error_reply(403, model::token_not_found().text), index);
+    return with_index(error_reply(403, token_not_found().text), index);
   return with_index(empty_reply(404), index);
 }
 

@@ -154,8 +154,7 @@ bool takes_defaults(const model::service& what) {
 model::service_proxy with_defaults(const model::service& what,
                                    const model::entry_source& entries) {
   auto proxy = *what.proxy;
-  auto& service =
-      what.kind == "connect-proxy" ? proxy.destination_name : what.name;
+  auto& service = model::connect_target(what);
   auto own = xds::settings_in(proxy);
   auto global =
       central_settings<model::proxy_defaults>(entries, model::global_defaults);

@@ -30,23 +30,13 @@ std::optional<resource> resource_named(std::string_view name) {
   return static_cast<resource>(found - resource_names.begin());
 }
 
-error permission_denied(std::string_view reason) {
-  return fail(errc::denied, reason.empty()
-                                ? "Permission denied"
-                                : "Permission denied: " + std::string(reason));
-}
-
 error token_lacks(const authorizer& who, const std::string& missing) {
   auto& accessor = who.accessor();
   if (accessor == anonymous_token_id)
     return permission_denied("anonymous token lacks " + missing +
                              ". The anonymous token is used implicitly when a "
                              "request does not specify a token.");
-  // Legacy tokens have no accessor.
-  if (accessor.empty())
-    return permission_denied("token lacks " + missing);
-  return permission_denied("token with AccessorID '" + accessor + "' lacks " +
-                           missing);
+  return accessor_lacks(accessor, missing);
 }
 
 error lacks_permission(const authorizer& who, resource what, access wanted,

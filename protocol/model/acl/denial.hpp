@@ -3,6 +3,7 @@
 // ACL checks whose error names the token, the missing permission and the
 // resource, in the form of current Consul.
 
+#include "protocol/base/errors.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/authorizer.hpp"
 
@@ -12,9 +13,6 @@ namespace praetor::model {
 
 /// The resource with this name in rules, such as "key" or "operator".
 std::optional<resource> resource_named(std::string_view name);
-
-/// "Permission denied: REASON", with `errc::denied`.
-error permission_denied(std::string_view reason = {});
 
 /// The error for a token that lacks something other than one permission, such
 /// as "any write permission".

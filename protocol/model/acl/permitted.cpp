@@ -139,10 +139,6 @@ struct by_rights {
 
 } // namespace
 
-error token_not_found() {
-  return fail(errc::denied, "ACL not found");
-}
-
 bool may_see(const authorizer& who, const check& one) {
   auto peer = peer_of(one);
   return sees_node(who, one.node, peer) &&

@@ -3,6 +3,7 @@
 // Filters read results by ACL. Lists lose the items that the token may not see.
 // A record that was asked for by name is refused instead.
 
+#include "protocol/base/errors.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/acl/denial.hpp"
@@ -10,9 +11,6 @@
 #include "protocol/model/query.hpp"
 
 namespace praetor::model {
-
-/// The error for a token that does not exist, or no longer.
-error token_not_found();
 
 /// Replaces a secret that the token may not see.
 inline constexpr const char* hidden_secret = "<hidden>";

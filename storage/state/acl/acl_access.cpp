@@ -1,5 +1,6 @@
 #include "storage/state/acl/acl_access.hpp"
 
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
@@ -349,13 +350,11 @@ result<token_rules> rules_of(const acl_table& table, const std::string& secret,
   if (!token && table.indexes().bootstrap == 0 &&
       table.tokens().size() ==
           (table.token(model::anonymous_token_id) ? 1U : 0U))
-    return fail(errc::denied, "ACL system must be bootstrapped before making "
-                              "any requests that require authorization: " +
-                                  model::token_not_found().text);
+    return acls_not_bootstrapped();
   if (!token || (token->expires > 0 && token->expires <= now) ||
       !is_valid_in(*token, datacenter,
                    stored_in.empty() ? datacenter : stored_in))
-    return model::token_not_found();
+    return token_not_found();
   return rules_of(table, *token, datacenter);
 }
 

@@ -2,6 +2,7 @@
 // request with several errors gets the same one.
 
 #include "protocol/base/duration.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
@@ -93,8 +94,7 @@ status acl_changer::operator()(const model::acl_remove& asked) {
     return log_out(asked);
   case kind::legacy_token:
     if (asked.id == model::anonymous_secret)
-      return fail(errc::denied,
-                  "Permission denied: Cannot delete anonymous token");
+      return permission_denied("Cannot delete anonymous token");
     if (auto found = on_.token_of_secret(asked.id))
       erase(*found);
     return {};

@@ -2,6 +2,7 @@
 // request with several errors gets the same one.
 
 #include "protocol/base/duration.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "storage/state/acl/acl_changer.hpp"
 
@@ -61,13 +62,11 @@ status acl_changer::operator()(const acl_token_put& asked) {
     return bad_input("Rules cannot be specified for this token");
   bool has_rights = !made.roles.empty() || made.grants != model::acl_grants();
   if (asked.how == kind::login && !has_rights)
-    return fail(errc::denied,
-                "Permission denied: no binding rule of the auth method grants "
-                "a role, policy or identity to this login");
+    return permission_denied("no binding rule of the auth method grants "
+                             "a role, policy or identity to this login");
   if (asked.how == kind::login && !asked.source.empty()) {
     if (on_.is_used_login(asked.source))
-      return fail(errc::denied,
-                  "Permission denied: the OAuth state has already been used");
+      return permission_denied("the OAuth state has already been used");
     add_used_login(on_.used_logins_, {asked.source, asked.now});
   }
   set(std::move(made));
@@ -169,7 +168,7 @@ status acl_changer::copy_source(const acl_token_put& asked,
     return bad_input(fault);
   auto from = on_.token(asked.source);
   if (!from || (from->expires > 0 && from->expires <= asked.now))
-    return fail(errc::denied, "ACL not found");
+    return token_not_found();
   if (!from->auth_method.empty())
     return bad_input("Cannot clone a token created from an auth method");
   if (!from->rules.empty())
@@ -214,9 +213,9 @@ status acl_changer::link(const acl_token_put& asked, model::acl_token& made) {
 status acl_changer::bootstrap(const acl_token_put& asked) {
   auto done = on_.indexes_.bootstrap;
   if (done != 0 && asked.reset_index == 0)
-    return fail(errc::denied, "Permission denied: ACL bootstrap no longer "
-                              "allowed (reset index: " +
-                                  std::to_string(done) + ")");
+    return permission_denied("ACL bootstrap no longer "
+                             "allowed (reset index: " +
+                             std::to_string(done) + ")");
   if (done != 0 && asked.reset_index != done)
     return bad_input("Invalid bootstrap reset index (specified " +
                      std::to_string(asked.reset_index) +
@@ -236,8 +235,8 @@ status acl_changer::put_legacy(const acl_token_put& asked) {
   if (!asked.source.empty()) {
     auto from = on_.token_of_secret(asked.source);
     if (!from || from->type.empty())
-      return fail(errc::denied, "Permission denied: the token to clone does "
-                                "not exist or is not a legacy token");
+      return permission_denied("the token to clone does "
+                               "not exist or is not a legacy token");
     made.type = from->type;
     made.rules = from->rules;
     made.description = from->description;
@@ -245,7 +244,7 @@ status acl_changer::put_legacy(const acl_token_put& asked) {
   if (made.type != "client" && made.type != "management")
     return bad_input("Invalid ACL Type");
   if (is_root_name(made.secret))
-    return fail(errc::denied, "Permission denied: Cannot modify root ACL");
+    return permission_denied("Cannot modify root ACL");
   auto old = on_.token_of_secret(made.secret);
   if (old && !old->grants.policies.empty())
     return bad_input("Cannot use legacy endpoint to modify a non-legacy token");
@@ -284,10 +283,10 @@ status acl_changer::remove_token(const model::acl_remove& asked) {
 status acl_changer::log_out(const model::acl_remove& asked) {
   auto found = on_.token_of_secret(asked.id);
   if (!found)
-    return fail(errc::denied, "ACL not found");
+    return token_not_found();
   if (found->auth_method.empty())
-    return fail(errc::denied, "Permission denied: only a token that was "
-                              "created by a login can log out");
+    return permission_denied("only a token that was "
+                             "created by a login can log out");
   PRAETOR_ASSERT(!asked.id.empty());
   erase(*found);
   return {};

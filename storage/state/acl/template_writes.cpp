@@ -12,9 +12,13 @@
 namespace praetor::storage {
 namespace {
 
-constexpr const char* invalid_links_text =
-    "Bad request: Invalid TemplatedPolicies";
-constexpr const char* invalid_template_text = "Bad request: Invalid Template";
+status as_bad_request(const char* context, const status& ok) {
+  if (ok)
+    return ok;
+  auto failure = named(std::string("Bad request: ") + context, ok.failure());
+  failure.cause = error_cause::invalid_template;
+  return failure;
+}
 
 error unknown_template(const std::string& name) {
   return bad_input("unknown templated policy " + model::quoted(name));
@@ -185,38 +189,37 @@ status resolve_template_links(model::acl_grants& grants,
 
 status prepare_template_write(model::acl_change& change,
                               const acl_table& table) {
-  auto within = [](const char* context, const status& ok) -> status {
-    return ok ? ok : status(named(context, ok.failure()));
-  };
+  const auto* invalid_links = "Invalid TemplatedPolicies";
   if (auto* put = std::get_if<model::acl_token_put>(&change.what)) {
     auto stored = table.token(put->token.accessor);
-    return within(invalid_links_text,
-                  resolve_template_links(
-                      put->token.grants, stored ? &stored->grants : nullptr,
-                      table, put->how == model::acl_token_put::kind::login));
+    return as_bad_request(
+        invalid_links,
+        resolve_template_links(put->token.grants,
+                               stored ? &stored->grants : nullptr, table,
+                               put->how == model::acl_token_put::kind::login));
   }
   if (auto* put = std::get_if<model::acl_role_put>(&change.what)) {
     auto stored = table.role(put->role.id);
-    return within(invalid_links_text,
-                  resolve_template_links(put->role.grants,
-                                         stored ? &stored->grants : nullptr,
-                                         table, false));
+    return as_bad_request(invalid_links, resolve_template_links(
+                                             put->role.grants,
+                                             stored ? &stored->grants : nullptr,
+                                             table, false));
   }
-  if (auto* put = std::get_if<model::acl_binding_rule_put>(&change.what))
-    return within("Invalid Binding Rule: invalid BindName or BindVars",
-                  check_custom_binding(put->rule, table));
+  if (auto* put = std::get_if<model::acl_binding_rule_put>(&change.what)) {
+    auto ok = check_custom_binding(put->rule, table);
+    return ok ? ok
+              : named("Invalid Binding Rule: invalid BindName or BindVars",
+                      ok.failure());
+  }
   if (auto* put = std::get_if<model::acl_policy_put>(&change.what);
       put && put->policy.modified == model::by_template_rules)
-    return within(invalid_template_text, prepare_template_put(*put, table));
+    return as_bad_request("Invalid Template",
+                          prepare_template_put(*put, table));
   if (auto* removal = std::get_if<model::acl_remove>(&change.what);
       removal && removal->what == model::acl_remove::kind::policy)
-    return within("Bad request: Cannot delete the template",
-                  prepare_template_removal(*removal, table));
+    return as_bad_request("Cannot delete the template",
+                          prepare_template_removal(*removal, table));
   return {};
-}
-
-bool is_template_request_error(const error& failure) {
-  return failure.text.starts_with("Bad request: ");
 }
 
 } // namespace praetor::storage

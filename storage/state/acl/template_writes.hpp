@@ -13,7 +13,4 @@ namespace praetor::storage {
 status prepare_template_write(model::acl_change& change,
                               const acl_table& table);
 
-/// Whether an error of that function calls for HTTP status 400.
-bool is_template_request_error(const error& failure);
-
 } // namespace praetor::storage

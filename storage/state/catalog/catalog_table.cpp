@@ -9,11 +9,6 @@ namespace praetor::storage {
 
 using model::fold;
 
-const std::string& connect_target(const model::service& service) {
-  return service.kind == "connect-proxy" ? service.proxy->destination_name
-                                         : service.name;
-}
-
 bool is_connect(const model::service& service) {
   return service.kind == "connect-proxy" || service.connect_native;
 }

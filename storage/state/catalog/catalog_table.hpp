@@ -240,9 +240,8 @@ private:
   table_indexes indexes_;
 };
 
-/// Whether an instance belongs to a service in the mesh, and to which.
+/// Whether an instance belongs to a service in the mesh.
 bool is_connect(const model::service& service);
-const std::string& connect_target(const model::service& service);
 
 /// Whether the catalog finds the node by its ID. Imported nodes may share an
 /// ID, because the instances of a renamed node arrive in several batches.

@@ -1,5 +1,6 @@
 #include "storage/state/prepared/query_table.hpp"
 
+#include "protocol/base/errors.hpp"
 #include "protocol/base/uuid.hpp"
 
 namespace praetor::storage {
@@ -61,7 +62,7 @@ query_table::resolve(std::string_view name_or_id,
   if (!found)
     found = longest_template(folded);
   if (!found)
-    return fail(errc::not_found, "Query not found");
+    return query_not_found();
   if (is_template(*found))
     return model::render(*found, name_or_id, compile);
   return *found;

@@ -1,6 +1,7 @@
 #include "actors/acl/access.hpp"
 
 #include "actors/acl/agent_access.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "tests/support/actor_world.hpp"
 
@@ -217,7 +218,7 @@ TEST_CASE_FIXTURE(access_fixture, "unknown tokens do not evict valid ones from "
   std::string long_secret(1000, 's');
   by.learn(long_secret, std::string(R"(key "a" { policy = "read" })"));
   for (std::size_t i = 0; i < 2 * known_tokens_max; ++i)
-    by.learn(std::to_string(i), model::token_not_found());
+    by.learn(std::to_string(i), token_not_found());
   CHECK(may_read(by, long_secret, "a"));
   CHECK_FALSE(may_read(by, long_secret + "s", "a"));
 }
@@ -232,7 +233,7 @@ TEST_CASE_FIXTURE(access_fixture,
   }
   CHECK(by.must_ask("0"));
   auto version = by.version(now);
-  by.learn("invented", model::token_not_found());
+  by.learn("invented", token_not_found());
   CHECK(by.version(now) == version);
 }
 

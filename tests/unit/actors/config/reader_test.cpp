@@ -14,6 +14,13 @@ boost::json::object object(const char* text) {
 
 using texts = std::vector<std::string>;
 
+texts type_errors(const reading_log& log) {
+  texts messages;
+  for (const auto& mismatch : log.wrong_types)
+    messages.push_back(mismatch.message());
+  return messages;
+}
+
 TEST_CASE("keys are found in any letter case, an exact match first") {
   auto from = object(R"({"Name":"second","name":"first","PORT":5})");
   reading_log log;
@@ -59,7 +66,7 @@ TEST_CASE("a value of the wrong type is told and not coerced") {
   CHECK(port == 7);
   CHECK(text == "kept");
   CHECK(list.empty());
-  CHECK(log.wrong_types ==
+  CHECK(type_errors(log) ==
         texts{"wrong type for p: expected an integer, found a string",
               "wrong type for q: expected a boolean, found a number",
               "wrong type for r: expected a string, found a boolean",
@@ -80,7 +87,7 @@ TEST_CASE("a list of one stands for its element, a list of two does not") {
   }
   CHECK(text == "x");
   CHECK(map == model::string_map{{"k", "v"}});
-  CHECK(log.wrong_types ==
+  CHECK(type_errors(log) ==
         texts{"wrong type for c: expected an object, found a list"});
 }
 
@@ -161,8 +168,8 @@ TEST_CASE("numbers beyond a type's range come out at its edge") {
   CHECK(d == std::numeric_limits<std::uint32_t>::max());
   CHECK(e == 2);
   CHECK(c == 1);
-  CHECK(log.wrong_types == texts{"wrong type for c: expected a non-negative "
-                                 "integer, found a negative number"});
+  CHECK(type_errors(log) == texts{"wrong type for c: expected a non-negative "
+                                  "integer, found a negative number"});
 }
 
 TEST_CASE("errors are counted and listed") {

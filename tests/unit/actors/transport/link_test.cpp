@@ -2,6 +2,7 @@
 
 #include "actors/messages/remote.hpp"
 #include "actors/transport/link_frame.hpp"
+#include "protocol/base/errors.hpp"
 #include "tests/unit/actors/link_world.hpp"
 
 #include <arpa/inet.h>
@@ -233,7 +234,7 @@ TEST_CASE("a full queue refuses requests and drops messages") {
   caf::anon_send(there, std::string(2000, 'x'));
   auto refused = wait_for(ask(one.system, there, std::string("you")));
   CHECK(refused.why == caf::sec::runtime_error);
-  CHECK(caf::to_string(refused.why).find("queue full") != std::string::npos);
+  CHECK(is_queue_full(one.system.render(refused.why)));
   caf::anon_send(there, std::string("and more"));
   CHECK(one.carrier->counts().dropped == 1);
 }

@@ -15,7 +15,7 @@ std::string line_of(const model::change& one) {
   std::string text;
   json_writer json(text);
   write(json, one, {});
-  auto value = cli::parse_json(text);
+  auto value = http::parse_json_document(text);
   REQUIRE(value);
   return cli::change_line(*value);
 }

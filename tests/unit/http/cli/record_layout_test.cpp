@@ -12,7 +12,7 @@ using praetor::http::compact;
 using praetor::http::member_of;
 
 boost::json::value json_of(const char* text) {
-  auto value = parse_json(text);
+  auto value = http::parse_json_document(text);
   REQUIRE(value);
   return *value;
 }

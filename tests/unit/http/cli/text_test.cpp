@@ -38,14 +38,16 @@ TEST_CASE("base 64 that is none is refused where it breaks") {
 }
 
 TEST_CASE("JSON that ends early says so") {
-  CHECK(cli::parse_json("").failure().text == "unexpected end of JSON input");
-  CHECK(cli::parse_json("[1,").failure().text ==
+  CHECK(http::parse_json_document("").failure().text ==
+        "unexpected end of JSON input");
+  CHECK(http::parse_json_document("[1,").failure().text ==
         "unexpected end of JSON input (line 1, column 4)");
-  CHECK_FALSE(cli::parse_json("{bad"));
+  CHECK_FALSE(http::parse_json_document("{bad"));
 }
 
 TEST_CASE("members of the wrong kind read as nothing") {
-  auto value = cli::parse_json(R"({"text":"x","number":18446744073709551615})");
+  auto value = http::parse_json_document(
+      R"({"text":"x","number":18446744073709551615})");
   REQUIRE(value);
   CHECK(text_of(*value, "text") == "x");
   CHECK(text_of(*value, "number") == "");

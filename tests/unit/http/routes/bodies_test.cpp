@@ -1,6 +1,7 @@
 #include "http/routes/bodies.hpp"
 
 #include "http/connection.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "tests/unit/http/routing.hpp"
 
@@ -83,7 +84,7 @@ TEST_CASE("who may only read sends short bodies alone") {
 }
 
 TEST_CASE("another datacenter may know a token that is unknown here") {
-  result<model::rights> nobody = model::token_not_found();
+  result<model::rights> nobody = token_not_found();
   const std::vector<header> token = {{"X-Consul-Token", "theirs"}};
   CHECK(may(nobody, "/v1/kv/a?dc=dc2", token));
   CHECK_FALSE(may(nobody, "/v1/kv/a", token));

@@ -104,7 +104,7 @@ TEST_CASE("trouble with access control is named") {
   auto facts = healthy_cluster();
   facts.members[0].has_acls = facts.members[1].has_acls = true;
   facts.agents[0].blocked_records = 1;
-  facts.unknown = {"backups: Permission denied"};
+  facts.failed_reads = {{"backups", "Permission denied", 403}};
   CHECK(
       found_in(facts) ==
       lines{"error acl: ACLs are disabled on c, but enabled on other members.",

@@ -13,7 +13,7 @@ using namespace praetor::http;
 using namespace praetor::http::cli;
 
 boost::json::value record(const acl_kind& kind, const char* text) {
-  auto value = client::parse_json(text);
+  auto value = parse_json_document(text);
   REQUIRE(value);
   return laid_out(kind.looks, *value);
 }
