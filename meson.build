@@ -53,20 +53,24 @@ if (get_option('b_sanitize').contains('address')
   add_project_arguments('-D__SANITIZE_ADDRESS__', language: 'cpp')
 endif
 
+# The tree of `scripts/build --dev`, where a source may be compiled alone.
+is_dev = get_option('dev')
+
 # The units of each library. They are written before every build, so a new
 # source has to be listed nowhere.
 write_units = find_program('scripts/units.py')
-unit_mode = get_option('unity') == 'off' ? ['--each'] : []
-unit_names = run_command(write_units, '--list', unit_mode,
+unit_names = run_command(write_units, '--list', meson.project_build_root(),
   check: true).stdout().split()
 # Meson runs again when a file that it has read changes.
 fs = import('fs')
 fs.read('scripts/units.txt')
 written_units = custom_target('units', output: unit_names,
-  command: [write_units, '@OUTDIR@'] + unit_mode, build_always_stale: true)
+  command: [write_units, '@OUTDIR@'], build_always_stale: true)
 units_of = {}
 foreach place : range(unit_names.length())
   name = unit_names[place].split('-')[0]
+  # Each library would precompile its header again.
+  name = is_dev ? name.replace('_cold', '') : name
   units_of += {name: units_of.get(name, []) + [written_units[place]]}
 endforeach
 hot_options = ['unity=off']
@@ -78,10 +82,24 @@ endif
 # fifth of the time to compile.
 no_exceptions = ['-fno-exceptions']
 # A folder has two libraries, which differ by these endings of their names.
-heats = {
-  '': {'args': no_exceptions, 'options': hot_options},
-  '_cold': {'args': no_exceptions, 'options': cold_options},
-}
+heats = {'': {'args': no_exceptions, 'options': hot_options}}
+if not is_dev
+  heats += {'_cold': {'args': no_exceptions, 'options': cold_options}}
+endif
+
+precompiled = {}
+foreach name : ['standard', 'http', 'actors', 'tests']
+  header = meson.project_source_root() / 'scripts/precompiled' / name + '.h'
+  precompiled += {name: is_dev ? header : []}
+endforeach
+if cxx.get_id() == 'clang'
+  # libstdc++ 12 calls its own deprecated functions.
+  add_project_arguments('-Wno-deprecated-declarations',
+    '-Wno-unused-lambda-capture', language: 'cpp')
+  # With a timestamp, ccache would miss after the header was compiled again.
+  add_project_arguments('-fpch-instantiate-templates', '-Xclang',
+    '-fno-pch-timestamp', language: 'cpp')
+endif
 
 threads = dependency('threads')
 

@@ -34,7 +34,8 @@ foreach part : ['actors', 'sim']
     name = part + ending
     libs += {part: libs[part] + static_library('praetor_' + name,
       units_of[name], cpp_args: actors_args + heat['args'],
-      override_options: heat['options'], dependencies: actors_uses)}
+      cpp_pch: precompiled['actors'], override_options: heat['options'],
+      dependencies: actors_uses)}
   endforeach
 endforeach
 catching_lib = static_library('praetor_catching', units_of['catching'],

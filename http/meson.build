@@ -12,13 +12,20 @@ nghttp2 = dependency('libnghttp2')
 
 subdir('ui')
 
-http_uses = [protocol_dep, boost_json, zlib, crypto, curl, dl, re2, nghttp2,
-  yaml]
+# A library of its own, because tests of the lower layers need it too.
+pattern_lib = static_library('praetor_pattern', units_of['pattern'],
+  cpp_args: no_exceptions, override_options: hot_options,
+  dependencies: [protocol_dep, re2])
+pattern_dep = declare_dependency(link_with: pattern_lib,
+  dependencies: [protocol_dep, re2])
+
+http_uses = [pattern_dep, boost_json, zlib, crypto, curl, dl, nghttp2, yaml]
 http_libs = []
 foreach ending, heat : heats
   name = 'http' + ending
   http_libs += static_library('praetor_' + name, units_of[name],
     name == 'http' ? ui_assets : [], cpp_args: heat['args'],
-    override_options: heat['options'], dependencies: http_uses)
+    cpp_pch: precompiled['http'], override_options: heat['options'],
+    dependencies: http_uses)
 endforeach
 http_dep = declare_dependency(link_with: http_libs, dependencies: http_uses)

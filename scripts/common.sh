@@ -78,6 +78,8 @@ compiler_kib=2600000
 # Compilers list the headers that they read, so ccache need not preprocess each
 # source first to learn them.
 export CCACHE_DEPEND=1
+# Without this, ccache ignores sources that use a precompiled header.
+export CCACHE_SLOPPINESS=pch_defines,time_macros
 # Huge pages spare the compiler most of its page faults.
 compile=(env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 meson compile)
 
@@ -104,20 +106,33 @@ build_release() {
   "${compile[@]}" -C build -j "$jobs" praetor >&2
 }
 
-# Meson wants to know all units, so it runs again after a source came or went.
-build_each() {
-  local sources
-  install_missing scripts/packages/build &&
-    configure build-each -Dunity=off || return
-  sources=$(scripts/units.py --list --each)
-  if [ ! -f build-each/sources ]; then
-    say "first build without unity files: this takes several times as long" \
-      "as scripts/build"
-  elif [ "$sources" != "$(<build-each/sources)" ]; then
-    meson setup --reconfigure build-each >&2
+find_clang() {
+  command -v clang++-22 || command -v clang++-19 || command -v clang++
+}
+
+# configure_clang DIR MESON_OPTION...: Clang compiles unoptimized code in half
+# of GCC's time.
+configure_clang() {
+  local clang
+  install_missing scripts/packages/build scripts/packages/dev || return
+  clang=$(find_clang) || return
+  CXX="ccache $clang" CXX_LD=lld configure "$@" -Ddebug=false -Doptimization=0
+}
+
+# build_dev TARGET...: builds these targets of the development tree.
+build_dev() {
+  mkdir -p build-dev
+  local units
+  units=$(scripts/dev.py units) || return
+  # Meson must know every unit, so it runs again after one came or went.
+  if [ -f build-dev/build.ninja ] &&
+    [ "$units" != "$(cat build-dev/units 2>/dev/null)" ]; then
+    meson setup --reconfigure build-dev >/dev/null || return
   fi
-  echo "$sources" >build-each/sources
-  meson compile -C build-each -j "$(count_compilers)" praetor >&2
+  configure_clang build-dev -Ddev=true || return
+  echo "$units" >build-dev/units
+  GLIBC_TUNABLES=glibc.malloc.hugetlb=1 \
+    ninja -C build-dev -k 0 -j "$(count_compilers)" "$@" >&2
 }
 
 # build_portable ARCHITECTURE [TARGET...]

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Writes the units of scripts/units.txt, each a list of #include lines.
 
-    units.py --list     prints their names, LIBRARY-UNIT.cpp
-    units.py DIRECTORY  writes those that have changed, and lists the sources
-                        in compile_commands.json
+    units.py --list DIRECTORY  prints their names, LIBRARY-UNIT.cpp
+    units.py DIRECTORY         writes those that have changed, and lists the
+                               sources in compile_commands.json
 
-With --each as the second argument, every source has a unit of its own.
+DIRECTORY is a build tree. Each source at or below a path in its file
+separate.txt has a unit of its own.
 """
 
 import fnmatch
@@ -15,6 +16,7 @@ import sys
 from compile_database import list_sources
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+SEPARATE_PATHS = "separate.txt"
 
 # The header that comes first in the units of a folder.
 PRELUDES = {"actors": "actors/runtime/caf/caf_prelude.hpp"}
@@ -51,33 +53,54 @@ def sort_sources(patterns: list[tuple[str, str]]) -> Units:
     return units
 
 
-def one_by_one(units: Units) -> Units:
-    return {f"{library_of(unit)}-{source.replace('/', '-')}": [source]
-            for unit, sources in units.items() for source in sources}
+def separate_paths(tree: pathlib.Path) -> list[str]:
+    listing = tree / SEPARATE_PATHS
+    return listing.read_text().splitlines() if listing.exists() else []
+
+
+def is_within(source: str, paths: list[str]) -> bool:
+    return any(path in (source, ".") or source.startswith(path + "/")
+               for path in paths)
+
+
+def units_of(tree: pathlib.Path) -> Units:
+    paths = separate_paths(tree)
+    units: Units = {}
+    for unit, sources in sort_sources(read_patterns()).items():
+        units[unit] = []
+        for source in sources:
+            if is_within(source, paths):
+                name = f"{library_of(unit)}-{source.replace('/', '-')}"
+                units[name] = [source]
+            else:
+                units[unit].append(source)
+    return units
+
+
+def write_if_changed(path: pathlib.Path, text: str) -> None:
+    """Rewriting the same text would rebuild what depends on the file."""
+    if not path.exists() or path.read_text() != text:
+        path.write_text(text)
 
 
 def write(units: Units, folder: pathlib.Path) -> None:
     for unit, sources in units.items():
         first = [header for room, header in PRELUDES.items()
                  if any(one.startswith(room + "/") for one in sources)]
-        text = "".join(f'#include "{one}"\n' for one in first + sources)
-        path = folder / unit
-        # A unit that is written anew is compiled anew.
-        if not path.exists() or path.read_text() != text:
-            path.write_text(text)
+        write_if_changed(folder / unit, "".join(
+            f'#include "{one}"\n' for one in first + sources))
 
 
 def main(arguments: list[str]) -> None:
-    if not arguments or arguments[1:] not in ([], ["--each"]):
-        sys.exit(__doc__)
-    units = sort_sources(read_patterns())
-    if "--each" in arguments:
-        units = one_by_one(units)
-    if arguments[0] == "--list":
-        print(*units)
-    else:
-        write(units, pathlib.Path(arguments[0]))
-        list_sources(pathlib.Path(arguments[0]), ROOT)
+    match arguments:
+        case ["--list", directory]:
+            print(*units_of(pathlib.Path(directory)))
+        case [directory] if not directory.startswith("-"):
+            tree = pathlib.Path(directory)
+            write(units_of(tree), tree)
+            list_sources(tree, ROOT)
+        case _:
+            sys.exit(__doc__)
 
 
 if __name__ == "__main__":

@@ -7,35 +7,52 @@ fs = import('fs')
 found = run_command('sh', '-c', 'find . -name "*.cpp" | LC_ALL=C sort',
   check: true).stdout().strip().split('\n')
 
+# What each layer adds to a test program. With `product_tree`, the libraries
+# come from that tree, and this one compiles only the tests.
+product = {'protocol': protocol_dep, 'pattern': pattern_dep,
+  'storage': storage_dep, 'http': http_dep, 'dns': dns_dep,
+  'actors': actors_dep, 'sim': sim_dep}
+product_tree = get_option('product_tree')
+if product_tree != ''
+  archives = {
+    'protocol': protocol_libs,
+    'pattern': protocol_libs + pattern_lib,
+    'storage': protocol_libs + storage_libs,
+    'http': protocol_libs + pattern_lib + http_libs,
+    'dns': protocol_libs + dns_lib,
+    'actors': actors_libs,
+    'sim': libs['sim'],
+  }
+  foreach layer, own_libs : archives
+    prebuilt = []
+    foreach library : own_libs
+      directory = fs.name(fs.parent(library.full_path()))
+      prebuilt += cxx.find_library(library.name(), static: true,
+        dirs: product_tree / directory)
+    endforeach
+    product += {layer: declare_dependency(dependencies: prebuilt
+      + product[layer].partial_dependency(compile_args: true, includes: true,
+        link_args: true))}
+  endforeach
+endif
+is_unoptimized = get_option('optimization') == '0' and product_tree == ''
+
 # Unit tests take longer to compile than to run, so they are not optimized.
-# Simulations are, except with sanitizers. One unity size in all build trees
-# means that private names collide in all of them or in none.
+# Simulations are, where the tree is. One unity size in all build trees means
+# that private names collide in all of them or in none.
 test_options = ['optimization=0', 'unity_size=24']
-sim_options = is_instrumented ? test_options : [
+sim_options = get_option('optimization') == '0' ? test_options : [
   'optimization=1', 'unity_size=24']
 # Each assertion is one call, not an object and a handler of exceptions.
 test_args = ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS']
+if is_unoptimized
+  test_args += '-DPRAETOR_UNOPTIMIZED' # simulations then try fewer cases
+endif
 # Undefined behaviour is looked for in the code under test. In the tests' own,
 # it would double the time that they take to compile. Doctest names the lines
 # of tests without debug information.
 if is_instrumented
   test_args += ['-fno-sanitize=undefined', '-g0']
-endif
-
-# Below the actors nothing links CAF, and the suppressions that CAF needs
-# would hide reports of ours there.
-lower_deps = []
-foreach folder : ['protocol', 'storage', 'http', 'dns']
-  if is_variable(folder + '_dep')
-    lower_deps += get_variable(folder + '_dep')
-  endif
-endforeach
-all_deps = lower_deps
-if is_variable('actors_dep')
-  all_deps += actors_dep
-endif
-if is_variable('sim_dep')
-  all_deps += sim_dep
 endif
 
 ubsan = 'halt_on_error=1:abort_on_error=1:print_stacktrace=1'
@@ -55,93 +72,110 @@ actors_environment = environment({
 main_lib = static_library('tests_main', 'main.cpp', cpp_args: test_args,
   include_directories: root_include, override_options: test_options,
   build_by_default: false)
-support_sources = []
-foreach file : found
-  if file.startswith('./support/')
-    support_sources += file
-  endif
-endforeach
-support_libs = []
-if support_sources.length() > 0
-  # The linker takes from it what a test uses, so one library serves those
-  # with and those without CAF.
-  support_libs += static_library('tests_support', support_sources,
-    cpp_args: test_args, include_directories: root_include,
-    override_options: sim_options, dependencies: all_deps,
-    build_by_default: false)
-endif
-test_libs = [main_lib] + support_libs
 
-subdir('sim/mutants')
-
-# Executable, the folders of its tests, the library it needs. One for each
-# folder and not one for each file: linking costs more than compiling.
-units = [
-  ['unit_protocol', './unit/protocol/', 'protocol_dep'],
-  ['unit_storage', './unit/storage/', 'storage_dep'],
-  ['unit_http', './unit/http/', 'http_dep'],
-  ['unit_dns', './unit/dns/', 'dns_dep'],
-  ['unit_actors', './unit/actors/', 'actors_dep'],
-  ['unit_sim', './sim/', 'protocol_dep'],
-  ['unit_mutants', './sim/mutants/', 'protocol_dep'],
-]
-test_programs = []
-core_programs = []
-foreach unit : units
-  # Sanitizers make the hunts for mutants too slow.
-  if is_instrumented and unit[0] == 'unit_mutants'
-    continue
-  endif
-  unit_sources = []
+# The sources of support/ by the lowest layer whose tests can link them.
+support_layers = {
+  'cluster': 'protocol', 'gossip_trial': 'protocol', 'gossip_world': 'protocol',
+  'model_trace': 'protocol', 'raft_hunt': 'protocol', 'state_world': 'storage',
+}
+support = {}
+foreach layer : ['protocol', 'storage', 'actors']
+  sources = []
   foreach file : found
-    is_mutant = file.startswith('./sim/mutants/')
-    if file.startswith(unit[1]) and is_mutant == (unit[0] == 'unit_mutants')
-      unit_sources += file
+    if (file.startswith('./support/')
+        and support_layers.get(fs.stem(file), 'actors') == layer)
+      sources += file
     endif
   endforeach
-  if unit_sources.length() > 0 and is_variable(unit[2])
-    with_actors = unit[0] in ['unit_actors', 'unit_sim', 'unit_mutants']
-    # Mutants bring the Raft core along, so nothing of the real one is linked.
-    has_mutants = unit[0] == 'unit_mutants'
-    own_core = has_mutants ? [raft_mutants_lib, session_mutants_lib] : []
-    is_sim = unit[1].startswith('./sim/')
-    unit_exe = executable(unit[0], unit_sources, cpp_args: test_args,
-      include_directories: root_include, link_with: test_libs,
-      link_whole: own_core,
-      cpp_pch: unit[0] == 'unit_actors' ? 'unit/actors/pch/actors.h' : [],
-      link_args: has_mutants ? ['-Wl,--allow-multiple-definition'] : [],
-      dependencies: with_actors ? all_deps : lower_deps,
-      build_by_default: false,
-      override_options: is_sim ? sim_options : test_options)
-    test_programs += unit_exe
-    if has_mutants
-      # It uses every core, which would disturb the end-to-end tests.
-      test(unit[0], unit_exe, env: actors_environment,
-        suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
-        timeout: 2400)
-      continue
+  support += {layer: declare_dependency(dependencies: product[layer],
+    link_with: static_library('tests_support_' + layer, sources,
+      cpp_args: test_args, override_options: sim_options,
+      dependencies: product[layer], build_by_default: false))}
+endforeach
+
+# Below the actors nothing links CAF, and the suppressions that CAF needs
+# would hide reports of ours there.
+lower_deps = [support['protocol'], support['storage'], product['http'],
+  product['dns']]
+all_deps = lower_deps + [support['actors'], product['sim']]
+
+# What the tests of each directory of unit/ link: its layer and those below.
+layer_deps = {
+  'protocol': [support['protocol'], product['pattern']],
+  'storage': [support['storage'], product['pattern']],
+  'http': [product['http']],
+  'dns': [product['dns']],
+  'actors': all_deps,
+}
+actors_pch = 'unit/actors/pch/actors.h'
+
+# One program for each directory: linking costs more than compiling.
+core_programs = []
+foreach layer, deps : layer_deps
+  has_actors = layer == 'actors'
+  sources = []
+  foreach file : found
+    if file.startswith('./unit/@0@/'.format(layer))
+      sources += file
     endif
-    core_programs += unit_exe
-    if not is_sim
-      test(unit[0], unit_exe, suite: 'unit', timeout: 2400,
-        env: with_actors ? actors_environment : lower_environment)
-    elif is_instrumented
-      # One process for all files would finish long after the other tests.
-      foreach file : unit_sources
-        test('sim_' + fs.stem(file), unit_exe, env: actors_environment,
-          args: ['--source-file=*/' + fs.name(file), '--short-sweeps'],
-          suite: ['unit', 'sim'], priority: 1, timeout: 2400)
-      endforeach
-    else
-      test(unit[0], unit_exe, args: '--short-sweeps', suite: ['unit', 'sim'],
-        priority: 1, timeout: 2400)
-      test('sim_full_sweeps', unit_exe,
-        args: '--source-file=*_hunt_test.cpp,*/play_test.cpp',
-        suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
-        timeout: 2400)
-    endif
+  endforeach
+  program = executable('unit_' + layer, sources, cpp_args: test_args,
+    cpp_pch: has_actors ? actors_pch : precompiled['tests'],
+    link_with: main_lib, dependencies: deps, build_by_default: false,
+    override_options: test_options)
+  core_programs += program
+  test('unit_' + layer, program, suite: 'unit', timeout: 2400,
+    env: has_actors ? actors_environment : lower_environment)
+  if is_dev
+    # `scripts/test FILE` names that file in the source of this program.
+    chosen = meson.current_build_dir() / 'chosen_' + layer + '.cpp'
+    run_command('touch', '-a', chosen, check: true)
+    executable('chosen_' + layer, chosen, cpp_args: test_args,
+      cpp_pch: has_actors ? actors_pch : precompiled['tests'],
+      link_with: main_lib, dependencies: deps, build_by_default: false,
+      override_options: 'unity=off')
   endif
 endforeach
+
+sim_sources = []
+mutant_sources = []
+foreach file : found
+  if file.startswith('./sim/mutants/')
+    mutant_sources += file
+  elif file.startswith('./sim/')
+    sim_sources += file
+  endif
+endforeach
+unit_sim = executable('unit_sim', sim_sources, cpp_args: test_args,
+  link_with: main_lib, dependencies: all_deps, build_by_default: false,
+  override_options: sim_options)
+core_programs += unit_sim
+# One process for all files would finish long after the other tests.
+foreach file : sim_sources
+  test('sim_' + fs.stem(file), unit_sim, env: actors_environment,
+    args: ['--source-file=*/' + fs.name(file), '--short-sweeps'],
+    suite: ['unit', 'sim'], priority: 1, timeout: 2400)
+endforeach
+test_programs = core_programs
+
+# Sanitizers make the full sweeps and the search for mutants too slow. These
+# tests use every core, which would disturb others.
+if not is_instrumented
+  subdir('sim/mutants')
+  # Mutants bring the Raft core along, so nothing of the real one is linked.
+  unit_mutants = executable('unit_mutants', mutant_sources, cpp_args: test_args,
+    link_with: main_lib, link_whole: [raft_mutants_lib, session_mutants_lib],
+    link_args: '-Wl,--allow-multiple-definition', dependencies: all_deps,
+    build_by_default: false, override_options: sim_options)
+  test_programs += unit_mutants
+  test('unit_mutants', unit_mutants, env: actors_environment,
+    suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
+    timeout: 2400)
+  test('sim_full_sweeps', unit_sim,
+    args: '--source-file=*_hunt_test.cpp,*/play_test.cpp',
+    suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
+    timeout: 2400)
+endif
 
 subdir('fuzz')
 
@@ -156,9 +190,6 @@ add_test_setup('default', exclude_suites: ['e2e', 'extended', 'exhaustive'],
   is_default: true)
 
 # The end-to-end tests start the real binary. A script gets it as --bin PATH.
-binary = is_variable('praetor_exe') ? praetor_exe.full_path() : (
-  meson.project_build_root() / 'praetor')
-e2e_depends = is_variable('praetor_exe') ? [praetor_exe] : []
 e2e_environment = environment({
   # Where clients that others wrote are built.
   'PRAETOR_CLIENTS': meson.project_build_root() / 'clients',
@@ -177,7 +208,7 @@ endforeach
 if e2e_sources.length() > 0
   test('e2e_cpp',
     executable('e2e_cpp', e2e_sources,
-      include_directories: root_include, link_with: test_libs,
+      include_directories: root_include, link_with: main_lib,
       dependencies: all_deps, override_options: sim_options,
       build_by_default: false),
     suite: ['e2e', 'extended'], timeout: 900)
@@ -240,6 +271,7 @@ e2e_extended = e2e_sanitized + [
   'journal_test', 'lost_servers_test', 'members_test', 'permissions_test',
   'wire_permissions_test',
 ]
+python = find_program('python3')
 foreach file : e2e_scripts.split()
   name = fs.stem(file)
   suites = e2e_sanitized.contains(name) ? ['e2e', 'churn'] : ['e2e']
@@ -256,9 +288,9 @@ foreach file : e2e_scripts.split()
   endif
   is_alone = e2e_alone.contains(name)
   foreach run : runs
-    test('e2e_' + run[0], find_program('python3'),
-      args: [files(file), '--bin', binary] + run[1],
-      env: e2e_environment, depends: e2e_depends, suite: run[2],
+    test('e2e_' + run[0], python,
+      args: [files(file), '--bin', praetor_exe.full_path()] + run[1],
+      env: e2e_environment, depends: praetor_exe, suite: run[2],
       is_parallel: not is_alone,
       priority: is_alone ? -1 : e2e_long.get(name, 0), timeout: 1200)
   endforeach
@@ -267,7 +299,7 @@ endforeach
 # Only in the trees of `scripts/build --portable`.
 if meson.get_external_property('portable', false)
   foreach name : ['portable_builds', 'release_packages']
-    test(name, find_program('python3'), suite: 'portable', is_parallel: false,
+    test(name, python, suite: 'portable', is_parallel: false,
       args: [meson.current_source_dir() / 'e2e' / name + '.py', '--bin',
         meson.project_build_root() / 'dist/bin/praetor'],
       env: e2e_environment, timeout: 3600)
@@ -277,8 +309,7 @@ endif
 # Benchmarks are built when asked for by name, as BUILD/tests/NAME.
 foreach file : found
   if file.startswith('./bench/')
-    executable(fs.stem(file), file, include_directories: root_include,
-      link_with: support_libs, dependencies: all_deps,
+    executable(fs.stem(file), file, dependencies: all_deps,
       build_by_default: false)
   endif
 endforeach

@@ -38,11 +38,26 @@ class Diagnostic:
 
 
 def component_of(path: Path) -> Path:
-    """A directory whose sources have the same dependencies and namespace."""
-    depth = 1
-    if path.parts[0] == "tests":
-        depth = 3 if path.parts[1] == "unit" else 2
-    return Path(*path.parent.parts[:depth])
+    """Names the batch of a file. Tests have their own configuration, and only
+    the actors and their tests may see CAF's prelude."""
+    match path.parts:
+        case ("protocol" | "storage" | "dns" | "http", *_):
+            return Path("http")
+        case ("tests", "sim" | "support", *_) | ("tests", "unit", "actors", *_):
+            return Path("tests/unit/actors")
+        case ("tests", "unit", *_):
+            return Path("tests/unit/http")
+        case ("tests", *_):
+            return Path(*path.parent.parts[:2])
+    return Path(*path.parent.parts[:1])
+
+
+def header_flags(files: list[Path]) -> list[str]:
+    """clang-tidy skips system headers, so declare as such all headers whose
+    findings would be discarded."""
+    return ["--system-header-prefix=", *(
+        f"--no-system-header-prefix={path}" for path in files
+        if path.suffix == ".hpp")]
 
 
 def read_compiler_flags() -> dict[Path, list[str]]:
@@ -88,7 +103,7 @@ def run_batch(tool: str, files: list[Path],
         # The include paths of the flags are relative to the build directory.
         result = subprocess.run(
             [tool, "--quiet", "--header-filter=.*", batch, "--", *flags,
-             *ANALYZER_FLAGS],
+             *header_flags(files), *ANALYZER_FLAGS],
             cwd=COMPILE_DATABASE.parent, capture_output=True, text=True,
             check=False)
     diagnostics = []

@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
-"""scripts/units.py, on a small project of its own: each source is compiled
+"""scripts/units.py and dev.py, on a small project: each source is compiled
 once, and only changed units are rewritten."""
 
 import json
+import os
 import pathlib
 import shutil
 
-from builds import succeed
-from node import equal, main, test
+from builds import do, succeed
+from node import contains, equal, main, test
 
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts" / "units.py"
 TABLE = """# A comment.
@@ -23,16 +24,16 @@ def make_project(home):
                  "src/a/rare.cpp", "src/a/.#one.cpp", "src/a/one.hpp", *MANY):
         (home / name).parent.mkdir(parents=True, exist_ok=True)
         (home / name).write_text(TABLE if name.endswith(".txt") else "")
-    for script in SCRIPT, SCRIPT.with_name("compile_database.py"):
-        shutil.copy(script, home / "scripts")
+    for name in "units.py", "dev.py", "compile_database.py":
+        shutil.copy(SCRIPT.with_name(name), home / "scripts")
     (home / "out").mkdir()
 
 
-def write(home, *options):
+def write(home):
     """The sources of each unit that has any."""
-    succeed(home / "scripts/units.py", home / "out", *options, cwd=home)
+    succeed(home / "scripts/units.py", home / "out", cwd=home)
     return {path.stem: path.read_text().split('"')[1::2]
-            for path in (home / "out").iterdir() if path.read_text()}
+            for path in (home / "out").glob("*.cpp") if path.read_text()}
 
 
 def times(home):
@@ -83,13 +84,63 @@ def lists_sources(home):
         equal(entry["arguments"].count("-fno-tracer"), 0)
 
 
-@test("with --each, every source has a unit of its own in its library")
-def each(home):
+def dev(home, *arguments):
+    return do(home / "scripts/dev.py", *arguments, cwd=home)
+
+
+def separate_sources(home):
+    names = dev(home, "units")[1].split()
+    return [name.partition("-")[2] for name in names if name.count("-") > 1]
+
+
+def edit(home, *sources):
+    for source in sources:
+        edited = (home / "build-dev/started").stat().st_mtime_ns + 1
+        os.utime(home / source, ns=(edited, edited))
+
+
+@test("a source at or below a separate path has a unit of its own")
+def separate_units(home):
     make_project(home)
-    written = write(home, "--each")
-    equal(sorted(written.values()),
-          sorted([one] for room in WHOLE.values() for one in room))
-    equal(written["lib_cold-src-a-rare"], ["src/a/rare.cpp"])
+    (home / "out/separate.txt").write_text("src/a\nsrc/b/0.cpp\nsrc/b/1\n")
+    equal(write(home), {
+        "lib_cold-src-a-rare": ["src/a/rare.cpp"],
+        "lib-src-a-one": ["src/a/one.cpp"], "lib-src-a-two": ["src/a/two.cpp"],
+        "lib-src-b-0": MANY[:1], "lib-b": MANY[1:]})
+
+
+@test("named and edited sources stay separate until others are named")
+def remembered_paths(home):
+    make_project(home)
+    dev(home, "separate", home / "src/a", "one.cpp")
+    equal(separate_sources(home), ["src-a-one.cpp"])
+    edit(home, "src/a/two.cpp")
+    equal(separate_sources(home), ["src-a-one.cpp", "src-a-two.cpp"])
+    edit(home, *MANY)
+    equal(separate_sources(home), ["src-a-one.cpp", "src-a-two.cpp"])
+    dev(home, "separate", home, "src/b/0.cpp")
+    equal(separate_sources(home), ["src-b-0.cpp"])
+    for path in "src/a/one.hpp", "src/c", "/":
+        status, output = dev(home, "separate", home, path)
+        equal(status, 1)
+        contains(output, path)
+    equal(separate_sources(home), ["src-b-0.cpp"])
+
+
+@test("the tests of one file need only the program of their layer")
+def chosen_tests(home):
+    make_project(home)
+    unit_test = "tests/unit/src/a/one_test.cpp"
+    for name in unit_test, "tests/sim/a_test.cpp", "tests/e2e/a_test.py":
+        (home / name).parent.mkdir(parents=True)
+        (home / name).touch()
+    for path, target in (("tests/sim/a_test.cpp", "tests/chosen_actors"),
+                         ("tests/e2e/a_test.py", "actors/praetor"),
+                         ("src/a/one.hpp", "tests/chosen_src")):
+        equal(dev(home, "choose", home, path)[1].split()[0], target)
+    contains((home / "build-dev/tests/chosen_src.cpp").read_text(), unit_test)
+    contains(dev(home, "choose", home, "src/a/two.cpp")[1],
+             "there is no tests/unit/src/a/two_test.cpp")
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ foreach program : ['replay', 'replay_actors']
     output: program + '_targets.cpp', configuration: {
       'program': program, 'sources': sources, 'names': entries})
   replay = executable(program, targets, 'replay_main.cpp',
-    include_directories: root_include, link_with: support_libs,
+    include_directories: root_include,
     dependencies: needs_actors ? all_deps : lower_deps,
     build_by_default: false, override_options: sim_options)
   test_programs += replay
@@ -49,7 +49,7 @@ foreach program : ['replay', 'replay_actors']
       suite: ['fuzz', 'extended'], timeout: 900)
     if get_option('fuzzers')
       executable(name + '_fuzz', name + '_fuzz.cpp',
-        include_directories: root_include, link_with: support_libs,
+        include_directories: root_include,
         dependencies: needs_actors ? all_deps : lower_deps,
         link_args: '-fsanitize=fuzzer')
     endif

@@ -229,7 +229,7 @@ TEST_CASE_FIXTURE(backlog_fixture, "many sessions expire in bounded steps") {
   CHECK(session_count() == 0);
 }
 
-#ifndef __SANITIZE_ADDRESS__ // too slow for this much data
+#ifndef PRAETOR_UNOPTIMIZED // too slow for this much data
 
 TEST_CASE_FIXTURE(backlog_fixture, "a backlog is bounded by bytes") {
   constexpr std::size_t value_bytes = std::size_t{512} << 10;

@@ -13,8 +13,8 @@ namespace raft_hunt_test {
 using namespace praetor;
 
 /// Takes some ten seconds on one slow core.
-#if defined(__SANITIZE_ADDRESS__)
-constexpr std::uint64_t seeds_by_default = 50; // each forks much memory
+#if defined(PRAETOR_UNOPTIMIZED)
+constexpr std::uint64_t seeds_by_default = 50;
 #else
 constexpr std::uint64_t seeds_by_default = 500;
 #endif

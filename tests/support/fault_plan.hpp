@@ -40,7 +40,7 @@ inline constexpr std::array step_fault_names = {
     "fails_before", "fails_after", "arrives_late", "stalls",
     "crash_before", "crash_after", "leader_change"};
 
-#ifdef __SANITIZE_ADDRESS__
+#ifdef PRAETOR_UNOPTIMIZED
 inline constexpr std::size_t fault_stride_min = 23;
 #else
 inline constexpr std::size_t fault_stride_min = 1;

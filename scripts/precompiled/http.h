@@ -1,0 +1,3 @@
+#include "scripts/precompiled/standard.h"
+
+#include <boost/json.hpp>
