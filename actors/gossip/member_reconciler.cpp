@@ -202,6 +202,7 @@ seen_servers(const member_reconciler_state& state,
     seen.id = tag(one, "id");
     seen.name = name;
     seen.stays_out = storage::is_removed(catalog, name, seen.id);
+    seen.has_sessions = catalog.has_more_sessions(name, 0);
     seen.never_votes = tag(one, "nonvoter") == "1";
     if (one.status == member_status::failed)
       seen.state = raft::seen_server::presence::failed;

@@ -149,7 +149,7 @@ std::vector<std::string> to_forget(const autopilot_rules& rules,
   std::vector<std::string> found;
   for (auto& one : seen)
     if (rules.removes_failed && one.state == presence::failed &&
-        !is_known(one, known))
+        !is_known(one, known) && !one.has_sessions)
       found.push_back(one.name);
   return found;
 }

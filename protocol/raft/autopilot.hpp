@@ -37,6 +37,8 @@ struct seen_server {
   bool stays_out = false;
   /// Its log is that of another cluster (`origin.hpp`).
   bool is_of_other_cluster = false;
+  /// Its node has sessions in the catalog.
+  bool has_sessions = false;
 };
 
 /// A server as the Raft leader sees it.
@@ -56,7 +58,8 @@ next_change(const autopilot_rules& rules,
             const std::vector<seen_server>& seen);
 
 /// The names of failed servers that Raft does not know (any more): they are to
-/// leave the members.
+/// leave the members. That deregisters their nodes, which would end their
+/// sessions early, so a server stays a failed member while it has any.
 std::vector<std::string> to_forget(const autopilot_rules& rules,
                                    const std::vector<known_server>& known,
                                    const std::vector<seen_server>& seen);

@@ -120,6 +120,36 @@ TEST_CASE("steps of wall clocks and new leaders do not move a session's end") {
   }
 }
 
+TEST_CASE("a session without checks lasts for its TTL on a removed server") {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    CAPTURE(seed);
+    world cluster(with_members(seed, 3));
+    REQUIRE(cluster.begin());
+    REQUIRE(cluster.run_for(5s));
+    REQUIRE(all_vote(cluster));
+    auto& leader = cluster.at(cluster.leader().value_or(0));
+    auto& paused = cluster.at((leader.number() + 1) % cluster.size());
+    model::session_create command;
+    command.session.id = test_session;
+    command.session.node = paused.name();
+    command.ttl = 60s;
+    caf::anon_send(leader.handles().sessions, actors::at::propose::value,
+                   tests::received_proposal(model::encode(command)));
+    cluster.after_event();
+    REQUIRE(cluster.run_until([&] { return has_session(cluster); }, 1s));
+    paused.pause();
+    REQUIRE(cluster.run_for(55s));
+    CHECK_FALSE(all_vote(cluster));
+    auto state = leader.newest();
+    CHECK(state->catalog.session(test_session));
+    auto health = state->catalog.check(paused.name(), "serfHealth");
+    CHECK((health && health->status == model::check_status::critical));
+    CHECK(cluster.run_until(
+        [&] { return !leader.newest()->catalog.node(paused.name()); }, 15s));
+    CHECK_MESSAGE(cluster.is_sound(), cluster.checks().violation());
+  }
+}
+
 TEST_CASE("servers that autopilot removed in a partition vote again") {
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);

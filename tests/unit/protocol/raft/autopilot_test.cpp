@@ -127,6 +127,8 @@ TEST_CASE("a failed server leaves the members when Raft has removed it") {
   autopilot_rules keep;
   keep.removes_failed = false;
   CHECK(to_forget(keep, {three[0], three[2]}, seen).empty());
+  seen[1].has_sessions = true;
+  CHECK(to_forget({}, {three[0], three[2]}, seen).empty());
 }
 
 TEST_CASE("a server that an operator removed is not added again") {
