@@ -64,7 +64,10 @@ std::vector<std::string> dns_view::services_at(std::string_view ip) const {
 
 bool dns_view::has_leader() const {
   was_asked_ = true;
-  return memory_.source().raft.had_leader();
+  auto& source = memory_.source();
+  // A restarted server may have replayed its log without a leader.
+  return source.raft.had_leader() ||
+         (source.raft.recovered_index() > 0 && source.can_serve_stale_reads());
 }
 
 bool dns_view::has_datacenter(std::string_view name) const {
@@ -344,7 +347,8 @@ void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
 }
 
 // Whether the state here may be older than the settings allow.
-bool is_too_old(const dns_responder_state& state, const held_state& now) {
+bool is_too_old(const dns_responder_state& state, const held_state& now,
+                bool can_serve_stale) {
   auto& help = state.help;
   if (!help.freshness || !help.cluster || !help.time)
     return false;
@@ -354,7 +358,7 @@ bool is_too_old(const dns_responder_state& state, const held_state& now) {
     return !allows_stale;
   auto& source = state.memory->source();
   auto time = help.time->now();
-  if (!source.can_serve_stale_reads())
+  if (!can_serve_stale)
     return true;
   if (allows_stale && time - source.raft.last_current() <= wanted.max_stale)
     return false;
@@ -388,6 +392,9 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
               bool is_fresh) {
   auto& state = self->state;
   auto& rules = question.rules ? question.rules : state.rules;
+  // Checked first, because the state may catch up while the answer is built.
+  const bool can_serve_stale =
+      state.help.servers || state.memory->source().can_serve_stale_reads();
   auto now = state.memory->newest();
   model::rights who;
   if (state.help.access && !state.help.servers)
@@ -402,12 +409,12 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
   if (is_reply && !view.was_asked())
     return question.from->send(std::move(found.bytes));
   if (found.what != dns::outcome::kind::recurse) {
-    if (!is_fresh && is_too_old(state, now))
+    if (state.help.cluster && state.memory->source().is_lagging_follower())
+      return ask_server(self, state.help.cluster, question);
+    if (!is_fresh && is_too_old(state, now, can_serve_stale))
       return catch_up(self, question);
     if (state.help.servers)
       return ask_server(self, state.help.servers, question);
-    if (state.help.cluster && state.memory->source().is_lagging_follower())
-      return ask_server(self, state.help.cluster, question);
     count_if_stale(state.help, state.memory->source().raft);
   }
   if (is_reply)

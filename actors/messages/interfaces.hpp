@@ -77,6 +77,8 @@ using log_writer_actor = caf::typed_actor<
     /// Saves, syncs and answers, in order. After an error the writer is of no
     /// use, unless `is_disk_full` says that the same request may be repeated.
     caf::replies_to<at::save, save_request>::with<saved>,
+    /// Records, without a sync, that this entry is committed. Local.
+    caf::reacts_to<at::update, log_index, term>,
     /// Reads some entries, beginning at this index. Local.
     caf::replies_to<at::read, log_index>::with<stored_entries>,
     /// How much room its disk has. Local.

@@ -3,8 +3,9 @@
 // This node's view of Raft: the leader, the read lease and the last leader
 // contact. Any thread can read it.
 //
-// Writer: `raft_peer`. On a follower, `leader_client` calls `set_caught_up`. A
-// client agent has no Raft peer; its `server_client` sets the server addresses.
+// Writer: `raft_peer`. On a follower, `leader_client` calls `set_caught_up` and
+// `set_relayed_index`. A client agent has no Raft peer; its `server_client`
+// sets the server addresses.
 
 #include "actors/base/shared_cell.hpp"
 #include "protocol/base/ids.hpp"
@@ -62,6 +63,21 @@ public:
     return caught_up_.load(std::memory_order_acquire);
   }
 
+  /// The end of the log when this server started. A server applies only what it
+  /// has saved, so no earlier run has served a later state. Set before actors
+  /// start.
+  void set_recovered_index(modify_index index) { recovered_index_ = index; }
+  modify_index recovered_index() const { return recovered_index_; }
+
+  /// The index of the leader's state in the latest response that this server
+  /// has relayed as a lagging follower; 0 once its own state has reached it.
+  void set_relayed_index(modify_index index) {
+    relayed_index_.store(index, std::memory_order_release);
+  }
+  modify_index relayed_index() const {
+    return relayed_index_.load(std::memory_order_acquire);
+  }
+
   /// Publishes the leader lease: no other server can become leader before
   /// `end`. A sole voter passes `instant::max()`, and a server without a lease
   /// passes `std::nullopt`.
@@ -116,6 +132,8 @@ private:
   std::atomic<bool> is_leader_{false};
   std::atomic<bool> had_leader_{false};
   std::atomic<bool> caught_up_{false};
+  modify_index recovered_index_ = 0;
+  std::atomic<modify_index> relayed_index_{0};
   std::atomic<span::rep> lease_end_{no_lease};
   std::atomic<std::uint64_t> commit_index_{0};
   std::atomic<span::rep> last_lease_end_{0};

@@ -43,11 +43,16 @@ struct shared_state {
     raft.set_leadership(std::move(current));
   }
 
-  /// True if the local state may serve `?stale` reads. A server must catch up
-  /// first, except that without a leader any non-empty state is good enough.
+  /// True if the local state may serve `?stale` reads, for which it must not be
+  /// older than any that this server has served. A server must catch up first.
+  /// Without a leader, it is enough to have applied the whole recovered log.
   bool can_serve_stale_reads() const {
-    return raft.has_caught_up() || (!raft.current_leadership()->leader_known &&
-                                    state.newest().shared()->applied > 0);
+    if (raft.relayed_index() > 0)
+      return false;
+    return raft.has_caught_up() ||
+           (!raft.current_leadership()->leader_known &&
+            state.newest().shared()->applied >=
+                std::max<modify_index>(raft.recovered_index(), 1));
   }
 
   /// True on a follower that cannot keep up with the log, because its disk is

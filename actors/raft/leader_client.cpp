@@ -180,7 +180,7 @@ void grant(leader_client_ptr self, leader_client_state::reader one,
   auto newest = state.readers->state.newest();
   bool is_reached = newest->applied >= given.index.value;
   if (given.failure.code != errc::ok || is_reached) {
-    if (given.failure.code == errc::ok)
+    if (given.failure.code == errc::ok && one.has_read_index)
       state.readers->raft.set_caught_up();
     one.promise.deliver(given);
     return;
@@ -195,6 +195,7 @@ void finish_renewal(leader_client_ptr self, const renew_ptr& job,
     return hold_renewal(self, job);
   // The response shows the session from our own state, so that must catch up.
   leader_client_state::reader waiting{job->until, job->promise};
+  waiting.has_read_index = false;
   auto newest = self->state.readers->state.newest();
   if (newest->catalog.session(job->id)) {
     waiting.is_renewal = true;
@@ -280,12 +281,16 @@ void ask_next_leader(leader_client_ptr self) {
 // -- what changes ------------------------------------------------------------
 
 void catch_up(leader_client_ptr self, modify_index applied) {
+  auto& status = self->state.readers->raft;
+  if (auto relayed = status.relayed_index(); relayed > 0 && applied >= relayed)
+    status.set_relayed_index(0);
   auto& behind = self->state.behind;
   while (!behind.empty() && behind.begin()->first <= applied) {
     auto one = std::move(behind.begin()->second);
     auto index = behind.begin()->first;
     behind.erase(behind.begin());
-    self->state.readers->raft.set_caught_up();
+    if (one.has_read_index)
+      status.set_caught_up();
     one.promise.deliver(read_index_reply{{errc::ok, {}}, {index}});
   }
 }

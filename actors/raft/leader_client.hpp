@@ -75,6 +75,8 @@ struct leader_client_state : leader_client_parts {
     caf::typed_response_promise<read_index_reply> promise;
     bool is_probe = false;   // needs a leader, but no state
     bool is_renewal = false; // succeeds at `until` even if the state is behind
+    /// False if the index is only the one that the leader has applied.
+    bool has_read_index = true;
   };
   struct read_queue {
     std::vector<reader> next; // sent with the next question

@@ -2,6 +2,7 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/transport/reply_parts.hpp"
+#include "actors/transport/state_index.hpp"
 
 #include <algorithm>
 
@@ -89,7 +90,25 @@ struct forwarded_question {
   bool changes_nothing = true;
   instant until;
   caf::typed_response_promise<Reply> promise;
+  /// The leader responds in place of this server, which is lagging.
+  bool is_relayed = false;
+  bool sender_takes_state_index = false;
 };
+
+// Once a client has seen the leader's state, this server must not serve its own
+// until that is as recent.
+template <class Reply, class Question>
+void relay_reply(leader_client_state& state,
+                 forwarded_question<Reply, Question>& job, Reply reply) {
+  if (auto index = job.is_relayed ? take_state_index(reply) : std::nullopt) {
+    auto& status = state.readers->raft;
+    if (*index > state.readers->state.newest().shared()->applied)
+      status.set_relayed_index(std::max(*index, status.relayed_index()));
+    if (job.sender_takes_state_index)
+      set_state_index(reply, *index);
+  }
+  job.promise.deliver(std::move(reply));
+}
 
 void refuse(caf::typed_response_promise<remote_reply>& whom, error why) {
   remote_reply refused;
@@ -145,10 +164,10 @@ void send_on(leader_client_ptr self, Atom kind,
             if constexpr (std::is_same_v<Question, remote_request>) {
               self->state.forwarded.erase(job->what.ticket);
               complete_reply(self, whom, given, [=](const remote_reply& all) {
-                job->promise.deliver(all);
+                relay_reply(self->state, *job, all);
               });
             } else {
-              job->promise.deliver(given);
+              relay_reply(self->state, *job, given);
             }
           },
           [=](caf::error& why) {
@@ -166,6 +185,16 @@ begin_forwarding(leader_client_ptr self, Atom kind, const Question& what,
   job->changes_nothing = changes_nothing;
   job->until = wait_end(self->state);
   job->promise = self->make_response_promise<Reply>();
+  job->is_relayed = self->state.readers->is_lagging_follower();
+  if (job->is_relayed) {
+    std::optional<modify_index> min_index;
+    if constexpr (std::is_same_v<Question, remote_request>)
+      min_index = min_index_of(what);
+    job->sender_takes_state_index = min_index.has_value();
+    set_min_index(job->what,
+                  std::max(min_index.value_or(0),
+                           self->state.readers->raft.relayed_index()));
+  }
   send_on(self, kind, job);
   return job->promise;
 }

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/common_jobs.hpp"
+#include "storage/disk/commit_file.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -93,6 +94,14 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
         self->quit();
         return to_caf(ok.failure());
       },
+      [=](at::update, log_index committed, term in_term) {
+        auto& stored = *self->state.files;
+        process_jobs().report(data_dir_job,
+                              storage::save_commit_index(*stored.disk,
+                                                         stored.directory,
+                                                         {committed, in_term}),
+                              "commit-index");
+      },
       [=](at::read, log_index first) {
         return read_entries(*self->state.files->log, first);
       },
@@ -108,6 +117,7 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
 log_writer_actor::behavior_type no_log_writer(log_writer_ptr) {
   return {
       [](at::save, const save_request& what) { return end_of(what); },
+      [](at::update, log_index, term) {},
       [](at::read, log_index) { return stored_entries{}; },
       [](at::read) { return storage::disk_space{}; },
   };

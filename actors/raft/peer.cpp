@@ -431,6 +431,7 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
   PRAETOR_ASSERT(state.core && state.readers && state.time);
   // The log in memory begins where the snapshot ends, or a little before.
   state.snapshot_index = state.core->newest_snapshot().last.index;
+  state.recorded_commit = state.core->commit_index();
   self->send(self, at::tick::value);
   // CAF tries the handlers one after the other: the frequent ones come first.
   return {

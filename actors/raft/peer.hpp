@@ -42,6 +42,9 @@ inline constexpr span leaderless_interval = std::chrono::minutes(1);
 /// A follower stops taking entries at twice as many.
 inline constexpr std::size_t apply_backlog_bytes_max = std::size_t{64} << 20;
 
+/// The commit index is written to disk at most this often.
+inline constexpr span commit_record_interval = std::chrono::milliseconds(100);
+
 /// A full disk is asked again this often.
 inline constexpr span disk_full_retry = std::chrono::seconds(1);
 /// How often we look how much room the disk has.
@@ -166,6 +169,8 @@ struct raft_peer_state : raft_peer_parts {
   instant disk_due{}; // when to look for its room again
 
   raft::apply_queue to_apply;
+  log_index recorded_commit; // as last sent to the log writer
+  instant commit_record_due{};
 
   // -- who leads
   /// The term that was won while the state still lacks an entry of it; until
@@ -304,6 +309,9 @@ bool note_roster(raft_peer_ptr self);
 // -- peer_apply.cpp
 
 void apply(raft_peer_ptr self, std::vector<raft::entry> entries);
+/// Has the commit index written to disk, so that a restart without a quorum can
+/// replay the log.
+void record_commit(raft_peer_ptr self);
 /// Publishes the lag of the state applier, and throttles a follower.
 void watch_backlog(raft_peer_ptr self);
 

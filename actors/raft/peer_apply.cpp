@@ -45,6 +45,20 @@ void apply(raft_peer_ptr self, std::vector<raft::entry> entries) {
   self->state.to_apply.push(std::move(entries), self->state.time->now());
   watch_backlog(self);
   apply_next(self);
+  record_commit(self);
+}
+
+void record_commit(raft_peer_ptr self) {
+  auto& state = self->state;
+  // Unlike the commit index, this one never exceeds the log on disk.
+  auto committed = state.core->applied_index();
+  auto now = state.time->now();
+  if (committed <= state.recorded_commit || now < state.commit_record_due)
+    return;
+  state.recorded_commit = committed;
+  state.commit_record_due = now + commit_record_interval;
+  self->send(state.writer, at::update::value, committed,
+             state.core->entries().term_at(committed).value_or(term{}));
 }
 
 void watch_backlog(raft_peer_ptr self) {

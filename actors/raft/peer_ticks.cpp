@@ -48,6 +48,7 @@ void tick(raft_peer_ptr self) {
   perform(self);
   expire_undecided(self);
   save_again(self);
+  record_commit(self);
   check_disk_stall(self);
   watch_backlog(self);
   watch_restore(self);

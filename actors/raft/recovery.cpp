@@ -6,6 +6,7 @@
 #include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/raft/peers_file.hpp"
+#include "storage/disk/commit_file.hpp"
 #include "storage/disk/memory_disk.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/recovery.hpp"
@@ -243,6 +244,14 @@ status take_peers(const agent_config& config, const node_id& self,
   return {};
 }
 
+// The servers of raft/peers.json may elect a leader that lacks entries which
+// were committed before, and that leader must be able to overwrite them.
+void restore_commit_index(log_files& files, raft::core& core) {
+  auto committed = storage::load_commit_index(*files.disk, files.directory);
+  if (files.state && committed.in_term > files.state->members_void_upto())
+    core.restore_commit(committed);
+}
+
 void explain_peers_file(storage::disk& on, const std::string& directory) {
   auto there =
       on.read_all(directory + "/" + peers_info_name, peers_file_bytes_max);
@@ -318,6 +327,8 @@ result<recovered_server> recover(const agent_config& config,
   made.core = std::make_unique<raft::core>(std::move(settings), found.state,
                                            std::move(found.log), applied,
                                            prng(means.seed));
+  if (made.files)
+    restore_commit_index(*made.files, *made.core);
   if (!config.dev_mode && !made.has_history && begins_alone(config))
     if (auto ok = made.core->bootstrap({{node_id}, {}}); !ok)
       return named("raft", ok.failure());

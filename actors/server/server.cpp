@@ -111,6 +111,7 @@ server spawn_server(server_parts parts) {
   auto recovered = *parts.recovered.state;
   recovered.journal.set_bounds(parts.remembered);
   made.readers->state.publish(parts.disposer->share(std::move(recovered)));
+  made.readers->raft.set_recovered_index(last.value);
   made.readers->metrics = parts.collected;
   made.readers->damaged_history_files = parts.recovered.damaged_history_files;
   spawn_state_machine(parts, made);

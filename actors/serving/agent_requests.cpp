@@ -109,6 +109,25 @@ void wait_at_agent(const open_request& to, const serving_parts& with,
              });
 }
 
+void ask_agent_with_rights(const open_request& to, const serving_parts& with,
+                           http::agent_action&& asked) {
+  if (!with.access ||
+      (std::holds_alternative<http::agent::order_step>(asked.request) &&
+       is_trusted_agent(with, asked.token)))
+    return ask_agent(to, with, std::move(asked));
+  auto kept = std::make_shared<http::agent_action>(std::move(asked));
+  when_known(to, with, kept->token, [=, &with] {
+    auto newest = with.readers->newest();
+    auto who = with.access->rights_here(kept->token, *newest);
+    if (!who)
+      return to.answer(refuse_agent(*kept, who.failure()));
+    kept->who = *who;
+    if (auto repeated = without_wait(*kept))
+      return wait_at_agent(to, with, std::move(*kept), *std::move(repeated));
+    ask_agent(to, with, std::move(*kept));
+  });
+}
+
 } // namespace
 
 void ask_agent(const open_request& to, const serving_parts& with,
@@ -133,20 +152,13 @@ void execute(const open_request& to, const serving_parts& with,
     return;
   if (is_for_servers(asked.request))
     return execute_on_servers(to, with, std::move(asked));
-  if (!with.access ||
-      (std::holds_alternative<http::agent::order_step>(asked.request) &&
-       is_trusted_agent(with, asked.token)))
-    return ask_agent(to, with, std::move(asked));
-  auto kept = std::make_shared<http::agent_action>(std::move(asked));
-  when_known(to, with, kept->token, [=, &with] {
-    auto newest = with.readers->newest();
-    auto who = with.access->rights_here(kept->token, *newest);
-    if (!who)
-      return to.answer(refuse_agent(*kept, who.failure()));
-    kept->who = *who;
-    if (auto repeated = without_wait(*kept))
-      return wait_at_agent(to, with, std::move(*kept), *std::move(repeated));
-    ask_agent(to, with, std::move(*kept));
+  if (!std::holds_alternative<http::agent::authorize>(asked.request) &&
+      !std::holds_alternative<http::agent::leaf_certificate>(asked.request))
+    return ask_agent_with_rights(to, with, std::move(asked));
+  // These two read the intentions or the CA from this server's state.
+  auto held = std::make_shared<http::agent_action>(std::move(asked));
+  when_fresh(to, with, {.level = http::consistency::stale}, [to, &with, held] {
+    ask_agent_with_rights(to, with, std::move(*held));
   });
 }
 

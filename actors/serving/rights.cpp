@@ -143,14 +143,21 @@ void with_rights(const open_request& to, const serving_parts& with,
   http::read_options freshness;
   if (allows_stale)
     freshness.level = http::consistency::stale;
+  auto authorize = [to, &with, token, act = std::move(act)] {
+    auto who = rights_of(with, token);
+    if (who)
+      act(*who);
+    else
+      refuse(to, who.failure());
+  };
   when_known(to, with, token, [=, &with] {
-    when_fresh(to, with, freshness, [=, &with] {
-      auto who = rights_of(with, token);
-      if (who)
-        act(*who);
-      else
-        refuse(to, who.failure());
-    });
+    // To diagnose a lost quorum, an operator must be able to list the Raft
+    // peers even on a server that refuses stale reads of its state.
+    auto newest = with.readers->newest();
+    if (allows_stale && newest->applied > 0 &&
+        !with.readers->source().raft.current_leadership()->leader_known)
+      return authorize();
+    when_fresh(to, with, freshness, authorize);
   });
 }
 

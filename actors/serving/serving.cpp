@@ -79,7 +79,7 @@ bool is_replica_hit(const serving_parts& with,
                     const http::read_options& options, const std::string& key,
                     client_id client) {
   bool is_repeated = with.cached && with.cached->note(key, client);
-  if (!with.readers->source().raft.has_caught_up() ||
+  if (!with.readers->source().can_serve_stale_reads() ||
       options.level == http::consistency::consistent)
     return false;
   auto age = replica_age(with);

@@ -42,8 +42,8 @@ core::core(settings chosen, hard_state recovered, log recovered_log,
   reported_ = {role_, state_.current, leader_};
   configurations_[log_.base_index()] = {settings_.voters, settings_.nonvoters};
   snapshot_ = mark_at(log_.base_index());
-  // The commit index is not saved. Entries after the applied index may have
-  // been committed; the next leader tells.
+  // Entries after the applied index count as uncommitted until `restore_commit`
+  // or the next leader says otherwise.
   auto first = log_.base_index().next();
   for (auto i = first; i <= log_.last_index(); i = i.next()) {
     learn_configuration(log_.at(i));
@@ -51,6 +51,12 @@ core::core(settings chosen, hard_state recovered, log recovered_log,
       uncommitted_bytes_ += log_.at(i).bytes().size() + entry_overhead;
   }
   check_invariants();
+}
+
+// Logs with the same term at an index are equal up to it (paper, section 5.3).
+void core::restore_commit(const log_place& committed) {
+  if (log_.term_at(committed.index) == committed.in_term)
+    commit_upto(committed.index);
 }
 
 bool core::is_voter() const {

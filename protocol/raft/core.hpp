@@ -51,6 +51,10 @@ public:
   /// belonged to a cluster.
   status bootstrap(const configuration& first);
 
+  /// Restores the commit index of an earlier run, so that the entries up to it
+  /// are applied without a leader. Does nothing unless the log has that entry.
+  void restore_commit(const log_place& committed);
+
   /// Runs the timers that are due at `now`. An instant before the latest one
   /// is ignored.
   void tick(instant now);

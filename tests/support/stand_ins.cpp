@@ -122,11 +122,13 @@ cluster_client_actor record_sessions(actor_world& world, session_log& into,
 log_writer_actor record_saves(actor_world& world, writer_log& into) {
   return world.stand_in<log_writer_actor>([&into](event_based_actor* self) {
     return message_handler{[&into, self](at::save, const save_request& what) {
-      auto promise = self->make_response_promise<saved>();
-      into.requests.push_back({what, promise});
-      ++into.seen;
-      return promise;
-    }};
+                             auto promise =
+                                 self->make_response_promise<saved>();
+                             into.requests.push_back({what, promise});
+                             ++into.seen;
+                             return promise;
+                           },
+                           [](at::update, log_index, term) {}};
   });
 }
 

@@ -44,12 +44,19 @@ read_with_token(rpc_server_ptr self, const std::string& token,
   });
   if (!call)
     return promise;
-  if (auto denial = apply_rate_limit(*self->state.with, rate_class::read))
+  auto& with = *self->state.with;
+  auto respond = [=, to = *call] {
+    *reply = read();
+    to.answer(http::empty_reply(200));
+  };
+  if (auto denial = apply_rate_limit(with, rate_class::read))
     call->answer(denial);
   else
-    when_known(*call, *self->state.with, token, [=] {
-      *reply = read();
-      call->answer(http::empty_reply(200));
+    when_known(*call, with, token, [respond, to = *call, &with] {
+      // A lagging follower cannot catch up, and does not relay these reads.
+      if (with.readers->source().is_lagging_follower())
+        return respond();
+      when_fresh(to, with, {.level = http::consistency::stale}, respond);
     });
   return promise;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "actors/messages/remote_interfaces.hpp"
+#include "actors/serving/rpc/monotonic_reads.hpp"
+#include "actors/transport/state_index.hpp"
 
 #include <caf/typed_response_promise.hpp>
 
@@ -10,19 +11,26 @@ namespace praetor::actors {
 /// query is dropped.
 class packet_promise final : public dns_reply_port {
 public:
-  explicit packet_promise(caf::typed_response_promise<remote_packet> promise)
-      : promise_(std::move(promise)) {}
-  ~packet_promise() override {
-    if (promise_.pending())
-      promise_.deliver(remote_packet{});
-  }
+  /// With a `source`, the response has its state index.
+  packet_promise(caf::typed_response_promise<remote_packet> promise,
+                 const shared_state* source)
+      : promise_(std::move(promise)), source_(source) {}
+  ~packet_promise() override { deliver({}); }
+
   void send(std::string bytes) override {
+    remote_packet reply{std::move(bytes)};
+    if (source_ && !reply.bytes.empty())
+      set_state_index(reply, served_index(*source_));
+    deliver(std::move(reply));
+  }
+  void deliver(remote_packet reply) {
     if (promise_.pending())
-      promise_.deliver(remote_packet{std::move(bytes)});
+      promise_.deliver(std::move(reply));
   }
 
 private:
   caf::typed_response_promise<remote_packet> promise_;
+  const shared_state* source_;
 };
 
 } // namespace praetor::actors

@@ -7,8 +7,9 @@
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
-#include "actors/serving/rpc/packet_promise.hpp"
+#include "actors/serving/rpc/monotonic_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/transport/state_index.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
@@ -51,6 +52,8 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);
   check_views_later(self);
+  if (one.reports_state_index)
+    set_state_index(head, served_index(state.with->readers->source()));
   if (body && one.takes_parts && body->size() > whole_body_bytes_max) {
     head = state.rests.begin(std::move(head), body, state.with->time->now());
     expire_later(self);
@@ -266,7 +269,8 @@ void bypass_cache(http::action& action) {
 }
 
 void execute_here(rpc_server_ptr self, const open_request& to,
-                  http::action action, http::request& request) {
+                  http::action action, http::request& request,
+                  std::optional<modify_index> min_index) {
   if (auto rejection = self->state.views->begin(to, request))
     return to.answer(rejection);
   check_views_later(self);
@@ -277,6 +281,11 @@ void execute_here(rpc_server_ptr self, const open_request& to,
   if (write && !source.raft.is_leader() &&
       !source.raft.current_leadership()->leader_known)
     execute_with_leader(self, to, std::move(*write));
+  else if (min_index && reads_state(action))
+    execute_monotonic(self, to, std::move(action), *min_index,
+                      [self, number = to.number] {
+                        pass_on(self, number, sent_elsewhere());
+                      });
   else
     execute(to, with, std::move(action), request.body);
 }
@@ -355,7 +364,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
   else if (routed.placement.node != http::runs_on::local_agent)
-    execute_here(self, to, std::move(what), request);
+    execute_here(self, to, std::move(what), request, min_index_of(asked));
   else
     to.answer(http::error_reply(
         400, "this endpoint cannot be forwarded to a server"));
@@ -413,21 +422,6 @@ void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
   finish(self, given.number, given.answer, &source);
 }
 
-caf::typed_response_promise<remote_packet>
-resolve(rpc_server_ptr self, const remote_question& asked) {
-  auto promise = self->make_response_promise<remote_packet>();
-  dns_question question;
-  question.packet = std::make_shared<const std::string>(asked.packet);
-  question.via = asked.via;
-  question.from = std::make_shared<packet_promise>(promise);
-  auto rules = std::make_shared<dns::settings>(asked.rules);
-  dns::unpack_options(*rules);
-  question.rules = std::move(rules);
-  question.token = asked.token;
-  self->send(self->state.dns, at::received::value, std::move(question));
-  return promise;
-}
-
 } // namespace
 
 std::optional<open_request>
@@ -463,7 +457,7 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
       [=](at::call, const remote_request& asked) { return call(self, asked); },
       [=](at::unwatch, std::uint64_t ticket) { unwatch(self, ticket); },
       [=](at::resolve, const remote_question& asked) {
-        return resolve(self, asked);
+        return resolve_monotonic(self, asked);
       },
       [=](at::sync, const std::string& node, const std::string& token) {
         return read_for_agent(self, node, token);

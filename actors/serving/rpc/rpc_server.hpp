@@ -34,6 +34,7 @@ struct rpc_server_state : rpc_server_parts {
     bool is_remote = false; // another datacenter carries it out
     bool is_led = false;    // the leader does, as our state falls behind
     bool takes_parts = false;
+    bool reports_state_index = false; // see transport/state_index.hpp
     bool is_write = false;
     bool awaits_leader = false; // a write that has not been proposed yet
     model::author by;           // whose request it is

@@ -20,57 +20,6 @@ using client_job = server_client_state::job;
 using job_ptr = server_client_state::job_ptr;
 using server = server_client_state::server;
 
-// Names the lowest address, so that all agents report the same text.
-error unreachable_servers(const server_client_state& state) {
-  std::string reason;
-  for (const auto& candidate : state.servers)
-    if (auto failure = state.carrier->last_failure(candidate.address)) {
-      auto detail = candidate.address + ": " + failure->text;
-      reason = reason.empty() ? detail : std::min(reason, detail);
-    }
-  return no_reachable_server(reason);
-}
-
-// Asks again a little later, whoever is first then.
-void hold(server_client_ptr self, const job_ptr& one, error why) {
-  auto& state = self->state;
-  if (state.time->now() >= one->until)
-    return one->give_up(std::move(why));
-  if (state.held.size() >= leader_waiters_max)
-    return one->give_up(fail(
-        errc::unavailable,
-        std::to_string(leader_waiters_max) +
-            " requests are already waiting for a server, which is the limit"));
-  state.held.push_back(one);
-  tick_soon(self);
-}
-
-// That server is asked last from now on.
-void demote(server_client_ptr self, const node_id& id) {
-  auto& servers = self->state.servers;
-  if (servers.empty() || servers.front().id != id)
-    return;
-  servers.push_back(std::move(servers.front()));
-  servers.pop_front();
-}
-
-void on_lost_reply(server_client_ptr self, const job_ptr& one,
-                   const node_id& id, const caf::error& why) {
-  demote(self, id);
-  if (why == caf::sec::runtime_error)
-    return one->give_up(fail(errc::unavailable, self->system().render(why)));
-  bool never_left = why == caf::sec::cannot_connect_to_node ||
-                    why == caf::sec::remote_lookup_failed;
-  // Its time was spent with a server that was there.
-  if (!never_left && one->changes_nothing && one->losses++ < lost_questions_max)
-    one->until = self->state.time->now() + self->state.leader_wait;
-  if (never_left || one->changes_nothing)
-    return hold(self, one, unreachable_servers(self->state));
-  one->give_up(fail(errc::in_doubt,
-                    "the connection to the server was lost during the "
-                    "request; it may or may not have been applied"));
-}
-
 void shuffle(server_client_state& state) {
   for (auto left = state.servers.size(); left > 1; --left)
     std::swap(state.servers[left - 1], state.servers[state.chance.below(left)]);
@@ -139,8 +88,8 @@ bool lacks_leader(const Reply& given) {
 bool lacks_leader(const remote_reply& given) {
   return given.status == 500 && is_no_leader(given.body);
 }
-bool lacks_leader(const remote_packet&) {
-  return false;
+bool lacks_leader(const remote_packet& given) {
+  return is_refused(given);
 }
 
 // Sends the message to an actor of the first server. One that has waited for a
@@ -169,8 +118,7 @@ void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
 template <class Reply>
 Reply refusal(error why) {
   Reply refused;
-  if constexpr (!std::is_same_v<Reply, remote_packet>)
-    refused.failure = std::move(why);
+  refused.failure = std::move(why);
   return refused;
 }
 
@@ -271,9 +219,11 @@ remote_reply failure_reply(error cause) {
 
 void send_call(server_client_ptr self, read_batch::group group) {
   auto rpc = std::make_shared<read_batch::group>(std::move(group));
-  auto finish = [self, rpc](const remote_reply& reply) {
+  auto finish = [self, rpc](remote_reply reply) {
     self->state.asked.erase(rpc->request.ticket);
-    auto shared_reply = caf::make_message(reply);
+    self->state.floor.observe(min_index_of(rpc->request).value_or(0),
+                              take_state_index(reply));
+    auto shared_reply = caf::make_message(std::move(reply));
     for (auto& client : rpc->clients)
       client.deliver(shared_reply);
   };
@@ -294,15 +244,16 @@ void send_call(server_client_ptr self, read_batch::group group) {
           job->until = {};
           job->losses = lost_questions_max;
         }
+        set_min_index(request, self->state.floor.index());
         auto receiver = self->state.servers.front().rpc_server;
         self->state.asked[request.ticket] = receiver;
         ask<remote_reply>(
             self, job, &server::rpc_server,
             [=](const remote_reply& reply) {
-              // The server has not executed the request: it is stopping, or
-              // the request was withdrawn.
+              // The server has not executed the request: it is stopping or
+              // behind, or the request was withdrawn.
               if (reply.failure.code == errc::no_leader)
-                return hold(self, job, reply.failure);
+                return hold_refused(self, job, reply.failure);
               complete_reply(self, receiver, reply, finish);
             },
             at::call::value, request);
@@ -336,6 +287,29 @@ caf::typed_response_promise<remote_reply> call(server_client_ptr self,
   batch.add(std::move(request), client);
   if (batch.is_full())
     flush_reads(self);
+  return promise;
+}
+
+caf::typed_response_promise<remote_packet>
+forward_question(server_client_ptr self, const remote_question& original) {
+  auto promise = self->make_response_promise<remote_packet>();
+  auto send_question = [=, question = original](const job_ptr& job) mutable {
+    auto min_index = self->state.floor.index();
+    set_min_index(question, min_index);
+    auto done = [=](remote_packet reply) mutable {
+      auto& state = self->state;
+      if (is_refused(reply)) {
+        job->until = std::min(job->until, state.time->now() + refused_dns_wait);
+        return hold_refused(self, job, no_leader());
+      }
+      state.floor.observe(min_index, take_state_index(reply));
+      promise.deliver(std::move(reply));
+    };
+    ask<remote_packet>(self, job, &server::rpc_server, done, at::resolve::value,
+                       question);
+  };
+  begin(self, true, std::move(send_question),
+        [promise](const error&) mutable { promise.deliver(remote_packet{}); });
   return promise;
 }
 
@@ -407,8 +381,14 @@ void tick(server_client_ptr self) {
   auto& state = self->state;
   state.tick_is_due = false;
   check_attempts(self);
-  for (auto& one : std::exchange(state.held, {}))
-    send(self, one);
+  for (auto& one : std::exchange(state.held, {})) {
+    if (state.time->now() >= one->retry_at) {
+      send(self, one);
+    } else {
+      state.held.push_back(one);
+      tick_soon(self);
+    }
+  }
 }
 
 } // namespace
@@ -466,8 +446,7 @@ server_client(server_client_ptr self,
           self->send(found->second, at::unwatch::value, ticket);
       },
       [=](at::resolve, const remote_question& asked) {
-        return pass_on<remote_packet>(self, &server::rpc_server,
-                                      at::resolve::value, asked);
+        return forward_question(self, asked);
       },
       [=](at::execute, const remote_query& asked) {
         return pass_on<remote_entries>(self, &server::rpc_server,

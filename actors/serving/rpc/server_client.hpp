@@ -3,6 +3,7 @@
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/serving/rpc/read_batch.hpp"
+#include "actors/transport/state_index.hpp"
 #include "protocol/base/token_bucket.hpp"
 
 #include <atomic>
@@ -33,6 +34,11 @@ inline constexpr span probe_skew_max = std::chrono::milliseconds(50);
 /// On a slow network, a write is not presumed lost before this many usual
 /// response times have passed, because retransmissions take several.
 inline constexpr int lost_write_round_trips = 16;
+
+/// The pause between further attempts of a read that all servers have refused.
+inline constexpr span refused_read_pause = std::chrono::milliseconds(250);
+/// A refused DNS query fails after this time, before its resolver gives up.
+inline constexpr span refused_dns_wait = std::chrono::seconds(2);
 
 /// How often an agent may ask servers: `limits.rpc_rate` and `rpc_max_burst`.
 /// Any thread; a reload changes it.
@@ -75,6 +81,8 @@ struct server_client_state : server_client_parts {
     instant until;
     bool changes_nothing = false; // may be asked twice
     int losses = 0;               // of servers that had it
+    std::size_t refusals = 0;     // by servers that are behind or stopping
+    instant retry_at{};
     /// False for requests that may rightly take long, such as blocking queries.
     bool is_watched = true;
     bool may_time_out = true; // false for blocking queries and large transfers
@@ -109,6 +117,7 @@ struct server_client_state : server_client_parts {
   std::vector<leadership_listener_actor> listeners;
   std::deque<job_ptr> held;
   read_batch unsent_reads;
+  read_floor floor;
   /// Who has the request of that ticket.
   std::map<std::uint64_t, rpc_server_actor> asked;
   std::optional<token_bucket> bucket; // while there is a limit
@@ -137,6 +146,18 @@ bool select_transfer_server(server_client_state& state,
 
 // -- server_failover.cpp
 
+/// Sends the request again a little later, to the server that is first then.
+/// Fails it with `why` if its time is over.
+void hold(server_client_ptr self, const server_client_state::job_ptr& one,
+          error why);
+/// Holds a request that its server has declined to execute.
+void hold_refused(server_client_ptr self,
+                  const server_client_state::job_ptr& refused, error why);
+/// Makes the server the last choice.
+void demote(server_client_ptr self, const node_id& id);
+void on_lost_reply(server_client_ptr self,
+                   const server_client_state::job_ptr& one, const node_id& id,
+                   const caf::error& why);
 /// Notes a request that is being sent to the first server.
 std::uint64_t track_attempt(server_client_ptr self,
                             const server_client_state::job_ptr& request);

@@ -9,6 +9,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 
@@ -187,7 +188,66 @@ void expire_attempts(server_client_ptr self) {
   }
 }
 
+// Names the lowest address, so that all agents report the same text.
+error unreachable_servers(const server_client_state& state) {
+  std::string reason;
+  for (const auto& candidate : state.servers)
+    if (auto failure = state.carrier->last_failure(candidate.address)) {
+      auto detail = candidate.address + ": " + failure->text;
+      reason = reason.empty() ? detail : std::min(reason, detail);
+    }
+  return no_reachable_server(reason);
+}
+
 } // namespace
+
+void hold(server_client_ptr self, const server_client_state::job_ptr& one,
+          error why) {
+  auto& state = self->state;
+  if (state.time->now() >= one->until)
+    return one->give_up(std::move(why));
+  if (state.held.size() >= leader_waiters_max)
+    return one->give_up(fail(
+        errc::unavailable,
+        std::to_string(leader_waiters_max) +
+            " requests are already waiting for a server, which is the limit"));
+  state.held.push_back(one);
+  tick_soon(self);
+}
+
+void hold_refused(server_client_ptr self,
+                  const server_client_state::job_ptr& refused, error why) {
+  auto& state = self->state;
+  if (refused->changes_nothing && ++refused->refusals > state.servers.size())
+    refused->retry_at = state.time->now() + refused_read_pause;
+  hold(self, refused, std::move(why));
+}
+
+void demote(server_client_ptr self, const node_id& id) {
+  auto& servers = self->state.servers;
+  if (servers.empty() || servers.front().id != id)
+    return;
+  servers.push_back(std::move(servers.front()));
+  servers.pop_front();
+}
+
+void on_lost_reply(server_client_ptr self,
+                   const server_client_state::job_ptr& one, const node_id& id,
+                   const caf::error& why) {
+  demote(self, id);
+  if (why == caf::sec::runtime_error)
+    return one->give_up(fail(errc::unavailable, self->system().render(why)));
+  bool never_left = why == caf::sec::cannot_connect_to_node ||
+                    why == caf::sec::remote_lookup_failed;
+  // Its time was spent with a server that was there.
+  if (!never_left && one->changes_nothing && one->losses++ < lost_questions_max)
+    one->until = self->state.time->now() + self->state.leader_wait;
+  if (never_left || one->changes_nothing)
+    return hold(self, one, unreachable_servers(self->state));
+  one->give_up(fail(errc::in_doubt,
+                    "the connection to the server was lost during the "
+                    "request; it may or may not have been applied"));
+}
 
 // Serial number 0 stands for a request that is neither watched nor timed.
 std::uint64_t track_attempt(server_client_ptr self,

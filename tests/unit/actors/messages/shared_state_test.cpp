@@ -60,6 +60,25 @@ TEST_CASE("stale reads need a caught-up state, or any state without a leader") {
   CHECK(shared.can_serve_stale_reads());
 }
 
+TEST_CASE("a restarted server serves stale reads once it has applied its log") {
+  shared_state shared;
+  shared.raft.set_recovered_index(9);
+  auto apply = [&](modify_index index) {
+    auto state = std::make_shared<storage::state>();
+    state->applied = index;
+    shared.state.publish(state);
+  };
+  apply(8);
+  CHECK_FALSE(shared.can_serve_stale_reads());
+  SUBCASE("by replaying it") {
+    apply(9);
+  }
+  SUBCASE("or the part that the leader confirms") {
+    shared.raft.set_caught_up();
+  }
+  CHECK(shared.can_serve_stale_reads());
+}
+
 TEST_CASE("a lease covers reads at the commit index until it expires") {
   raft_status status;
   const instant end{std::chrono::seconds(10)};

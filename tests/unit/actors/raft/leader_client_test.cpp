@@ -1,5 +1,6 @@
 #include "actors/raft/leader_client.hpp"
 
+#include "actors/transport/state_index.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
@@ -396,6 +397,33 @@ TEST_CASE_FIXTURE(gateway_fixture, "the leader executes whole requests, until "
   REQUIRE(reply->value);
   CHECK(reply->value->failure.code == errc::in_doubt);
   CHECK(asked.size() == 2);
+}
+
+TEST_CASE_FIXTURE(gateway_fixture, "a follower that has relayed the leader's "
+                                   "response serves no older state") {
+  carrier.there = caf::actor_cast<caf::actor>(
+      world.stand_in<rpc_server_actor>([](caf::event_based_actor*) {
+        return caf::message_handler{[](at::call, const remote_request& query) {
+          remote_reply response;
+          if (min_index_of(query))
+            set_state_index(response, 7);
+          return response;
+        }};
+      }));
+  lead("b");
+  reach(5);
+  readers->raft.set_caught_up();
+  readers->disk.set_full(true);
+  auto reply = world.ask<remote_reply>(
+      gate, at::call::value,
+      remote_request{7, "a", "GET", "/v1/kv/k?stale", {}, {}});
+  REQUIRE(reply->value);
+  CHECK(reply->value->headers.empty());
+  readers->disk.set_full(false);
+  reach(6);
+  CHECK_FALSE(readers->can_serve_stale_reads());
+  reach(7);
+  CHECK(readers->can_serve_stale_reads());
 }
 
 TEST_CASE_FIXTURE(gateway_fixture, "readers who come while a question is "

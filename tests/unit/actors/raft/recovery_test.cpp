@@ -3,6 +3,7 @@
 #include "actors/raft/kv_shard.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/state_applier.hpp"
+#include "storage/disk/commit_file.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_file.hpp"
 #include "tests/support/proposals.hpp"
@@ -347,6 +348,34 @@ TEST_CASE("an operator's raft/peers.json names the servers, once") {
     one.propose(put(2, 10));
     one.settle();
   }
+}
+
+TEST_CASE("a server starts with the commit index that it has recorded") {
+  scratch here;
+  auto config = durable(here);
+  config.addresses.advertise = "127.0.0.1";
+  log_index committed;
+  {
+    server first_run(start(config));
+    first_run.propose(put(1, 10));
+    first_run.settle();
+    first_run.pass(std::chrono::seconds(1));
+    committed = {first_run.state().applied};
+  }
+  REQUIRE(start(config).core->commit_index() == committed);
+  SUBCASE("unless the file is damaged") {
+    damage(here.path() + "/raft/commit_index");
+  }
+  SUBCASE("unless the log has another entry there") {
+    storage::posix_disk disk;
+    REQUIRE(storage::save_commit_index(disk, here.path() + "/raft",
+                                       {committed, term{99}}));
+  }
+  SUBCASE("unless raft/peers.json has replaced the servers") {
+    write_peers(here, R"(["127.0.0.1:8300"])");
+  }
+  for (int run = 0; run < 2; ++run)
+    CHECK(start(config).core->commit_index() < committed);
 }
 
 TEST_CASE("a server does not start with a raft/peers.json that is wrong") {

@@ -1,6 +1,7 @@
 #include "actors/serving/rpc/server_client.hpp"
 
 #include "tests/unit/actors/portal_world.hpp"
+#include "tests/unit/dns/packets.hpp"
 
 #include <doctest/doctest.h>
 
@@ -321,6 +322,91 @@ TEST_CASE_FIXTURE(client_fixture, "a client gives up when no server was "
   world.pass(2s);
   REQUIRE(write->value);
   CHECK(write->value->failure.code == errc::no_leader);
+}
+
+/// An agent that has read index 2, and whose server is then back at index 1.
+struct rewound_fixture : client_fixture {
+  bool is_dns = false;
+
+  void rewind() {
+    know({"good"});
+    raft.set_key("a", "old");
+    auto old_state = raft.readers->state.newest().shared();
+    raft.set_key("a", "new");
+    REQUIRE(is_answered());
+    raft.readers->state.publish(old_state);
+    raft.readers->raft.set_caught_up();
+  }
+  bool is_answered() {
+    if (!is_dns) {
+      auto read = call("GET", "/v1/kv/a?raw&stale");
+      world.pass(2s);
+      REQUIRE(read->value);
+      CHECK_FALSE(take_state_index(*read->value));
+      return read->value->status == 200;
+    }
+    remote_question question;
+    question.packet = dns::make_query("web.service.consul", 1);
+    auto read = world.ask<remote_packet>(gate, at::resolve::value, question);
+    world.pass(2s);
+    REQUIRE(read->value);
+    const auto& packet = read->value->bytes;
+    CHECK((packet.empty() || packet.starts_with(question.packet.substr(0, 2))));
+    return !packet.empty();
+  }
+};
+
+TEST_CASE_FIXTURE(rewound_fixture, "a client takes an older state only if a "
+                                   "leader confirms that it is the newest") {
+  SUBCASE("HTTP") {}
+  SUBCASE("DNS") {
+    is_dns = true;
+  }
+  rewind();
+  auto with_leader = *raft.readers->raft.current_leadership();
+  raft.readers->raft.set_leadership({});
+  CHECK_FALSE(is_answered());
+  raft.readers->raft.set_leadership(with_leader);
+  raft.refusal = fail(errc::no_leader, "No cluster leader");
+  CHECK_FALSE(is_answered());
+  // The cluster was rebuilt, so the agent forgets the higher index.
+  raft.refusal.reset();
+  CHECK(is_answered());
+  raft.readers->raft.set_leadership({});
+  CHECK(is_answered());
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client leaves a server that is behind") {
+  carrier.rpc_servers["bad"] = caf::actor_cast<caf::actor>(
+      world.stand_in<rpc_server_actor>([this](caf::event_based_actor*) {
+        return caf::message_handler{
+            [this](at::resolve, const remote_question&) {
+              ++refused;
+              return refused_packet();
+            }};
+      }));
+  know({"bad"});
+  remote_question question;
+  question.packet = dns::make_query("web.service.consul", 1);
+  auto read = world.ask<remote_packet>(gate, at::resolve::value, question);
+  for (int step = 0; step < 8; ++step)
+    world.pass(leader_retry);
+  CHECK(refused == 2); // further attempts are paced
+  know({"bad", "good"});
+  for (int step = 0; step < 3; ++step)
+    world.pass(refused_read_pause);
+  REQUIRE(read->value);
+  CHECK_FALSE(read->value->bytes.empty());
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "an agent of an earlier release gets no state index") {
+  CHECK(ask("GET", "/v1/kv/a")->value->headers.empty());
+  remote_question question;
+  question.packet = dns::make_query("web.service.consul", 1);
+  auto reply = world.ask<remote_packet>(there, at::resolve::value, question);
+  REQUIRE(reply->value);
+  CHECK_FALSE(take_state_index(*reply->value));
 }
 
 TEST_CASE_FIXTURE(client_fixture, "a client sees of the catalogue its own "

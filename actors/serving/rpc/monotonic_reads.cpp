@@ -1,0 +1,94 @@
+#include "actors/serving/rpc/monotonic_reads.hpp"
+
+#include "actors/serving/execution.hpp"
+#include "actors/serving/rpc/packet_promise.hpp"
+#include "actors/transport/state_index.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// Waits for the leader's read index rather than for the sender's index, which a
+// rebuilt cluster may never reach. Without a leader it fails at once, because
+// another server may have a newer state.
+void catch_up_with_leader(rpc_server_ptr self,
+                          const std::function<void(bool)>& done) {
+  auto& with = *self->state.with;
+  auto& source = with.readers->source();
+  if (!source.raft.current_leadership()->leader_known ||
+      source.is_lagging_follower())
+    return done(false);
+  request(self, with.cluster, at::read::value, read_mode::lease)
+      .then(
+          [done](const read_index_reply& reply) {
+            done(reply.failure.code == errc::ok);
+          },
+          [done](caf::error&) { done(false); });
+}
+
+} // namespace
+
+bool reads_state(const http::action& action) {
+  if (const auto* local = std::get_if<http::agent_action>(&action))
+    return std::holds_alternative<http::agent::authorize>(local->request);
+  return std::holds_alternative<http::read_action>(action) ||
+         std::holds_alternative<http::query_action>(action) ||
+         std::holds_alternative<http::transaction_read>(action);
+}
+
+modify_index served_index(const shared_state& source) {
+  // This one is read first, because it is cleared once the state has reached
+  // it.
+  auto relayed = source.raft.relayed_index();
+  return std::max(relayed, source.state.newest().shared()->applied);
+}
+
+void execute_monotonic(rpc_server_ptr self, const open_request& to,
+                       http::action&& action, modify_index min_index,
+                       const std::function<void()>& send_elsewhere) {
+  auto run = [self, to](http::action&& read) {
+    self->state.calls.at(to.number).reports_state_index = true;
+    std::string no_body;
+    execute(to, *self->state.with, std::move(read), no_body);
+  };
+  if (served_index(self->state.with->readers->source()) >= min_index)
+    return run(std::move(action));
+  auto held = std::make_shared<http::action>(std::move(action));
+  catch_up_with_leader(self, [=](bool has_caught_up) {
+    if (!to.is_awaited())
+      return;
+    if (has_caught_up)
+      run(std::move(*held));
+    else
+      send_elsewhere();
+  });
+}
+
+caf::typed_response_promise<remote_packet>
+resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded) {
+  auto promise = self->make_response_promise<remote_packet>();
+  auto& source = self->state.with->readers->source();
+  auto rules = std::make_shared<dns::settings>(forwarded.rules);
+  auto min_index = take_min_index(*rules);
+  dns::unpack_options(*rules);
+  auto port =
+      std::make_shared<packet_promise>(promise, min_index ? &source : nullptr);
+  dns_question question;
+  question.packet = std::make_shared<const std::string>(forwarded.packet);
+  question.via = forwarded.via;
+  question.from = port;
+  question.rules = std::move(rules);
+  question.token = forwarded.token;
+  if (served_index(source) >= min_index.value_or(0)) {
+    self->send(self->state.dns, at::received::value, std::move(question));
+    return promise;
+  }
+  catch_up_with_leader(self, [self, port, question](bool has_caught_up) {
+    if (has_caught_up)
+      self->send(self->state.dns, at::received::value, question);
+    else
+      port->deliver(refused_packet());
+  });
+  return promise;
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,26 @@
+#pragma once
+
+// Executes forwarded reads on a state that is no older than any that their
+// sender has read before (actors/transport/state_index.hpp).
+
+#include "actors/serving/rpc/rpc_server.hpp"
+#include "http/action.hpp"
+
+namespace praetor::actors {
+
+/// Whether the action's response comes from the replicated state.
+bool reads_state(const http::action& action);
+
+/// The highest log index that a response of this server can reflect so far.
+modify_index served_index(const shared_state& source);
+
+/// Executes an action that `reads_state`, or calls `send_elsewhere` if this
+/// server cannot reach `min_index`.
+void execute_monotonic(rpc_server_ptr self, const open_request& to,
+                       http::action&& action, modify_index min_index,
+                       const std::function<void()>& send_elsewhere);
+
+caf::typed_response_promise<remote_packet>
+resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded);
+
+} // namespace praetor::actors
