@@ -26,6 +26,8 @@ public:
 
   /// Null while the node is down.
   member* own() const { return member_.get(); }
+  /// Forwards requests to the servers. Valid while the node is up.
+  const cluster_client_actor& cluster() const { return cluster_; }
 
   node_clock clock;
   storage::simulated_disk disk;

@@ -1,5 +1,6 @@
 #include "actors/sim/run.hpp"
 
+#include "actors/sim/check/agent_reads.hpp"
 #include "actors/sim/check/catalog_check.hpp"
 #include "actors/sim/check/history_facts.hpp"
 #include "actors/sim/check/session_holders.hpp"
@@ -236,6 +237,7 @@ run_result run(const run_options& chosen) {
     holders.emplace(one, seed + 2);
   else if (from.has_members)
     programs.emplace(one, seed + 2);
+  agent_reads readers(one);
   auto began = one.time.now();
   std::optional<recording> film;
   if (chosen.records) {
@@ -249,6 +251,8 @@ run_result run(const run_options& chosen) {
       programs->start();
     if (holders)
       holders->start();
+    if (from.has_members)
+      readers.start();
     storm faults(one, from, repeated, seed);
     if (chosen.rage)
       chosen.rage(one, faults);
@@ -261,6 +265,7 @@ run_result run(const run_options& chosen) {
       holders->stop();
     if (from.has_members && one.is_sound())
       check_voters(one);
+    readers.stop();
     if (one.is_sound())
       check_recovery(one);
     if (programs && one.is_sound())

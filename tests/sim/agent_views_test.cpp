@@ -87,8 +87,7 @@ struct scenario {
       return;
     auto index = found.source->index;
     CAPTURE(client.consistency);
-    if (client.consistency != "stale")
-      CHECK(index >= client.seen);
+    CHECK(index >= client.seen);
     if (client.consistency != "stale" && client.mode == view_mode::shared)
       CHECK(index >= floor);
     CHECK(response.body->find("\"ModifyIndex\":" + std::to_string(index)) !=

@@ -187,11 +187,11 @@ TEST_CASE("a hunt names the seed that ends its process" *
 TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
   const std::map<std::string_view, std::uint64_t> pinned = {
-      {"everything", 0xb005501c37eb6aaa}, {"calm", 0x79f254e72b2e2005},
-      {"lossy", 0x16c3fbe721da04b8},      {"partitions", 0x0102b2734e99ccda},
-      {"crashes", 0xc04c36746aed201f},    {"disks", 0x10732937227f30dd},
-      {"clocks", 0x13fc8ac3151449cb},     {"members", 0xdd582f6baf5cf535},
-      {"sessions", 0x3c35c79132b44fc8},   {"backlog", 0x6ab14dd5b05e0077},
+      {"everything", 0xa03d7900e5c48746}, {"calm", 0x8b31b505eb689008},
+      {"lossy", 0x532d0d23e322c2f2},      {"partitions", 0x8c04060179c7ece4},
+      {"crashes", 0x44b20e4a0720d6e2},    {"disks", 0xe3ad57c982bde455},
+      {"clocks", 0xfacc70b95fb2fed1},     {"members", 0x22ba29af92ddc80a},
+      {"sessions", 0xa8387d5ce31038a9},   {"backlog", 0x6a1f4b0cdfe6482e},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

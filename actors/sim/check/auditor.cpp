@@ -186,6 +186,21 @@ void auditor::check_state(std::size_t which, const state_ptr& state) {
             number_text(at) + " does not match the log");
 }
 
+// Covers all queries at once, whether or not a client sends one at this moment.
+void auditor::check_served(const node& server) {
+  if (!server.handles().readers->can_serve_stale_reads())
+    return;
+  auto& served = served_[server.number()];
+  if (served.server != server.id())
+    served = {server.id()};
+  auto applied = server.newest()->applied;
+  if (applied < served.applied)
+    violate("server " + number_text(server.number()) +
+            " serves stale reads at index " + number_text(applied) +
+            ", but it has served index " + number_text(served.applied));
+  served.applied = applied;
+}
+
 void auditor::look_at(const node& one) {
   auto* core = one.core();
   if (!core)
@@ -206,6 +221,7 @@ void auditor::look_at(const node& one) {
   if (core->is_leader() && anew)
     check_leader(which, *core);
   known.led = core->is_leader();
+  check_served(one);
   auto version = one.state_version();
   if (std::exchange(known.state_version, version) == version)
     return;

@@ -2,8 +2,8 @@
 
 // Checks safety after every step of a run: a term has one leader, whose log has
 // all entries that were ever applied (Raft paper, figure 3); all servers apply
-// the same entries with the same result; and clients hear of their writes what
-// the log says.
+// the same entries with the same result; no server would serve an older state
+// than before; and clients hear of their writes what the log says.
 
 #include "actors/sim/check/watches.hpp"
 #include "actors/sim/node.hpp"
@@ -20,7 +20,7 @@ public:
   /// All servers have journals with these bounds.
   auditor(std::size_t nodes, const storage::journal_bounds& remembered,
           timeline& time, trace& kept)
-      : time_(time), trace_(kept), servers_(nodes) {
+      : time_(time), trace_(kept), servers_(nodes), served_(nodes) {
     reference_.journal.set_bounds(remembered);
   }
 
@@ -69,16 +69,24 @@ private:
     log_index commit;
   };
 
+  /// The newest state that a server was ready to serve, in any of its runs.
+  struct served_state {
+    node_id server; // changes when the disk is lost
+    modify_index applied = 0;
+  };
+
   void learn(const raft::entry& one, term in_term);
   void apply(known& one);
   void note_keys(const model::change_set& changes, modify_index at);
   void check_locks();
   void check_leader(std::size_t which, const raft::core& core);
   void check_state(std::size_t which, const state_ptr& state);
+  void check_served(const node& server);
 
   timeline& time_;
   trace& trace_;
   std::vector<server> servers_;
+  std::vector<served_state> served_;
   std::vector<known> entries_; // the first is at index 1
   storage::state reference_;
   std::map<modify_index, std::uint64_t> digests_;

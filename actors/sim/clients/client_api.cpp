@@ -65,7 +65,7 @@ void read_here(client_api_ptr self, const asked_ptr& what) {
 // Whether the published state may answer, by the rules of an HTTP session.
 bool is_fresh(const client_api_state& state, http::consistency level) {
   if (level == http::consistency::stale)
-    return true;
+    return state.readers->can_serve_stale_reads();
   auto newest = state.readers->state.newest();
   auto applied = newest->applied;
   return level == http::consistency::leader
@@ -81,7 +81,9 @@ void read(client_api_ptr self, const asked_ptr& what) {
   request(self, self->state.cluster, at::read::value, proof)
       .then(
           [=](const read_index_reply& given) {
-            if (given.failure.code == errc::ok)
+            if (given.failure.code == errc::ok ||
+                (what->level == http::consistency::stale &&
+                 is_fresh(self->state, what->level)))
               read_here(self, what);
             else
               what->answer(of_failure(given.failure));
