@@ -289,8 +289,22 @@ private:
   }
   status all() const { return require(who_, resource::acl, access::write); }
 
+  // A token that may deregister an instance with its node may also report that
+  // the instance fails. An agent does so if the instance's token is gone.
+  bool reports_own_failure(const std::string& node,
+                           const model::check& check) const {
+    auto stored = on_.catalog.check(node, check.id);
+    return stored && stored->service_id == check.service_id &&
+           (check.status == model::check_status::critical ||
+            (check.status == model::check_status::warning &&
+             stored->status != model::check_status::critical)) &&
+           who_.allows(resource::node, node, access::write);
+  }
+
   status register_check(const model::catalog_register& of,
                         const model::check& one) const {
+    if (reports_own_failure(of.node.name, one))
+      return {};
     if (auto ok = may_replace(of.node.name, one.id); !ok)
       return ok;
     if (one.service_id.empty())
