@@ -257,7 +257,7 @@ e2e_extended = e2e_sanitized + [
   # Third-party programs, or an earlier release.
   'check_expectations_test', 'check_tags_test',
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
-  'grpc_test',
+  'grpc_test', 'rolling_agents_test',
   'gateways_test', 'monitoring_test', 'nomad_test',
   'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',
   'restore_gates_test',

@@ -207,7 +207,7 @@ struct call_handler {
     carry_out(self);
     auto promise = answer_later(self);
     auto whose = answer_when_settled(promise);
-    request(self, checker->second, at::update::value, asked.status,
+    request(self, checker->second.actor, at::update::value, asked.status,
             asked.output)
         .then(
             [self = self, whose, id = asked.id](const std::string& status,
@@ -361,6 +361,7 @@ void on_lead(agent_ptr self, bool has_leader) {
 
 void on_sync(agent_ptr self) {
   follow_defaults(self);
+  follow_cluster_size(self);
   self->state.core.on_comparison_due();
   carry_out(self);
 }
@@ -464,7 +465,7 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
       [=](at::stop) {
         self->state.is_stopping = true;
         for (auto& [id, checker] : self->state.checkers)
-          self->send(checker, at::stop::value);
+          self->send(checker.actor, at::stop::value);
         self->state.checkers.clear();
         auto done = self->make_response_promise<bool>();
         self->state.core.save_expiries(wait_for(

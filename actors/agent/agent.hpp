@@ -40,6 +40,11 @@ struct proxy_defaults {
 /// Limits the blocking queries on local services, which outlast their clients.
 inline constexpr std::size_t service_queries_max = 65'536;
 
+struct running_checker {
+  health_checker_actor actor;
+  model::packed_definition definition; // as it is probed
+};
+
 struct agent_state {
   agent_state() = default;
   static inline const char* name = "agent";
@@ -71,8 +76,8 @@ struct agent_state {
   std::string sync_error;    // the latest since the last anti-entropy run
   bool has_blocked_tag = false; // see `gossip::sync_blocked_tag`
 
-  std::map<std::string, health_checker_actor> checkers; // by check ID
-  std::shared_ptr<const checker_means> means; // shared by all checkers
+  std::map<std::string, running_checker> checkers; // by check ID
+  std::shared_ptr<const checker_means> means;      // shared by all checkers
   bool is_stopping = false; // the checkers have stopped and no more may start
   std::map<std::string, exposed_check> exposed_checks; // by check ID
   proxy_defaults defaults;
@@ -132,6 +137,8 @@ bool is_event_target(const agent_state& state, const model::user_event& event);
 void propose(agent_ptr self, const agent::proposal& what);
 /// Compares the catalog with the local state and repairs the differences.
 void compare(agent_ptr self);
+/// Lets the periods of anti-entropy follow the size of the LAN pool.
+void follow_cluster_size(agent_ptr self);
 /// Proposes this server's Autopilot settings if the cluster has none yet.
 void propose_defaults(agent_ptr self);
 

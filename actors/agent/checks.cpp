@@ -26,7 +26,7 @@ void stop_checker(agent_ptr self, const std::string& id) {
   auto found = self->state.checkers.find(id);
   if (found == self->state.checkers.end())
     return;
-  self->send(found->second, at::stop::value);
+  self->send(found->second.actor, at::stop::value);
   self->state.checkers.erase(found);
 }
 
@@ -42,9 +42,21 @@ const std::shared_ptr<const checker_means>& means_of_checkers(agent_ptr self) {
   return state.means;
 }
 
+// A new checker would forget its schedule, its count of failures and the time
+// since which the check is critical. A registration does restart a TTL.
+bool is_probed_unchanged(const agent_state& state, const std::string& id) {
+  auto running = state.checkers.find(id);
+  auto check = state.local.checks.find(id);
+  return running != state.checkers.end() && check != state.local.checks.end() &&
+         check->second.has_result && check->second.definition.kind() != "ttl" &&
+         model::is_same_check(running->second.definition, as_probed(state, id));
+}
+
 } // namespace
 
 void start_checker(agent_ptr self, const std::string& id) {
+  if (is_probed_unchanged(self->state, id))
+    return;
   stop_checker(self, id);
   auto& state = self->state;
   if (state.is_stopping)
@@ -64,9 +76,12 @@ void start_checker(agent_ptr self, const std::string& id) {
   made.seed = state.rng.next();
   if (kind == "ttl")
     made.ttl_left = state.core.resume_ttl(id, state.context->wall_ms());
+  if (!found->second.has_result)
+    made.prompt_among = state.local.checks.size();
+  auto actor = io::spawn_small(self->system(), state.context->loop,
+                               health_checker, made);
   state.checkers.emplace(id,
-                         io::spawn_small(self->system(), state.context->loop,
-                                         health_checker, made));
+                         running_checker{std::move(actor), made.definition});
 }
 
 void on_report(agent_ptr self, const check_report& news) {

@@ -104,7 +104,11 @@ void health_checker(health_checker_ptr self,
   if (parts.ttl_left)
     state.check->resume_ttl(parts.means->time->now() + *parts.ttl_left);
   if (state.check->rules().interval > span{})
-    later(self, state.check->first_delay(), at::probe::value);
+    later(self,
+          parts.prompt_among
+              ? state.check->prompt_first_delay(*parts.prompt_among)
+              : state.check->first_delay(),
+          at::probe::value);
   arm_deadline(self);
 }
 

@@ -31,6 +31,8 @@ struct health_checker_parts {
   std::string output = {};
   std::uint64_t seed = 1;
   std::optional<span> ttl_left = {}; // default: the whole TTL
+  /// Set for a check without a result: the number of the agent's checks.
+  std::optional<std::size_t> prompt_among = {};
 };
 
 struct health_checker_state;

@@ -1,5 +1,6 @@
 #include "actors/agent/local_store.hpp"
 
+#include "actors/agent/run_marker.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/messages/common_jobs.hpp"
 #include "actors/messages/job_board.hpp"
@@ -184,7 +185,7 @@ status local_files::remove(const std::string& directory,
   return disk_->sync_directory(directory);
 }
 
-local_store_actor::behavior_type
+local_store_interface::behavior_type
 local_store(local_store_ptr self, std::shared_ptr<local_persistence> files) {
   self->state.files = std::move(files);
   auto* on = self->state.files.get();
@@ -203,6 +204,13 @@ local_store(local_store_ptr self, std::shared_ptr<local_persistence> files) {
       },
       [=](at::remove, at::check, const std::string& id) {
         return fault_of(on->remove_check(id));
+      },
+      [=](at::tick, const std::string& data_dir) {
+        process_jobs().report(data_dir_job,
+                              write_run_marker(data_dir, read_host_uptime()),
+                              "running");
+        self->delayed_send(self, run_marker_interval, at::tick::value,
+                           data_dir);
       },
   };
 }

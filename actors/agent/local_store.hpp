@@ -72,11 +72,15 @@ struct local_store_state {
   std::shared_ptr<local_persistence> files;
 };
 
-using local_store_ptr = local_store_actor::stateful_pointer<local_store_state>;
+/// `tick` renews the run marker in that data directory, from then on.
+using local_store_interface =
+    local_store_actor::extend<caf::reacts_to<at::tick, std::string>>;
+using local_store_ptr =
+    local_store_interface::stateful_pointer<local_store_state>;
 
 /// Carries out one request after the other. Blocks, so it is spawned
 /// detached.
-local_store_actor::behavior_type
+local_store_interface::behavior_type
 local_store(local_store_ptr self, std::shared_ptr<local_persistence> files);
 
 } // namespace praetor::actors

@@ -7,6 +7,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/submit.hpp"
+#include "protocol/base/stagger.hpp"
 #include "protocol/gossip/duplicates.hpp"
 #include "protocol/gossip/member_incidents.hpp"
 #include "storage/state/catalog/agent_catalog.hpp"
@@ -69,7 +70,7 @@ void update_blocked_tag(agent_ptr self) {
 // `done` learns whether the servers have denied the command.
 void send(agent_ptr self, const model::command& command, std::string what,
           const std::function<void(bool)>& done, const model::stamp& when = {},
-          const std::string& token = {}) {
+          const std::string& token = {}, bool is_fallback = false) {
   auto& context = *self->state.context;
   auto write = admit(command, command_origin::agent, *context.published, when);
   if (write)
@@ -79,7 +80,7 @@ void send(agent_ptr self, const model::command& command, std::string what,
     bool is_denied = outcome.failure.code == errc::denied;
     if (outcome.failure.code == errc::ok) {
       log::info("agent: Synced {}", what);
-    } else if (!is_denied) {
+    } else if (!is_denied && !is_fallback) {
       log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
       note_sync_error(self->state, what + ": " + outcome.failure.text);
     }
@@ -163,6 +164,9 @@ void repair(agent_ptr self) {
     return;
   state.blocked.clear();
   state.sync_error.clear();
+  state.core.resume_statuses([&](const std::string& id) {
+    return newest->catalog.check(state.node.name, id);
+  });
   state.core.on_catalog(
       storage::repairs_of(state.local, state.node, newest->catalog),
       context.time->now());
@@ -175,6 +179,7 @@ struct pending_sync {
   model::command command;
   std::string text;
   model::author by;
+  bool is_fallback = false;
 };
 
 void finish(agent_ptr self, const pending_sync& sync) {
@@ -212,15 +217,18 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
     if (is_denied && token != self->state.context->agent_token() &&
         std::holds_alternative<model::catalog_deregister>(sync->command))
       return send_with(self, sync, self->state.context->agent_token());
-    if (is_denied)
+    if (is_denied && !sync->is_fallback) {
       note_blocked(self->state, sync->command, sync->text);
-    else
+      self->state.core.on_denial(sync->number);
+    } else {
       self->state.blocked.erase(sync->text);
+    }
     finish(self, *sync);
   };
   auto send_now = [=] {
     send(self, sync->command, sync->text, done,
-         stamp_of_change(self->state, sync->by, token), token);
+         stamp_of_change(self->state, sync->by, token), token,
+         sync->is_fallback);
   };
   auto& context = *self->state.context;
   if (!context.access)
@@ -245,7 +253,7 @@ void propose(agent_ptr self, const agent::proposal& what) {
   auto sync = std::make_shared<const pending_sync>(pending_sync{
       what.number,
       std::visit([](auto& one) { return model::command(one); }, what.command),
-      what.text, what.by});
+      what.text, what.by, what.is_fallback});
   ++self->state.syncs_in_progress;
   if (self->state.is_displaced)
     return finish(self, *sync);
@@ -270,14 +278,27 @@ void compare(agent_ptr self) {
   auto& state = self->state;
   if (state.context->published->gossip.enforces_agent_tokens())
     state.core.expect_access_control();
-  state.context->published->jobs.expect_report(anti_entropy_job,
-                                               2 * agent::sync_interval);
+  state.context->published->jobs.expect_report(
+      anti_entropy_job,
+      2 * scaled_period(agent::sync_interval,
+                        state.context->published->gossip.lan_members));
   request(self, state.context->cluster, at::sync::value, state.local.node)
       .then(done, [self](caf::error&) {
         note_sync_error(self->state, "no server responded");
         log::warn("agent.anti_entropy: failed to read the catalog: no server "
                   "responded");
       });
+}
+
+void follow_cluster_size(agent_ptr self) {
+  request(self, self->state.context->lan, at::read::value)
+      .then(
+          [self](const gossip_members_ptr& pool) {
+            self->state.core.set_cluster_size(pool->members.size());
+            self->state.context->published->gossip.lan_members =
+                pool->members.size();
+          },
+          [](caf::error&) {}); // the node is stopping
 }
 
 void propose_defaults(agent_ptr self) {

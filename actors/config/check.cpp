@@ -256,6 +256,10 @@ status check_numbers(const agent_config& config) {
     return bad_input(
         "check_flap_limit cannot be " + std::to_string(checks.flap_limit) +
         ". Must be between 0 and " + std::to_string(health::flap_limit_max));
+  if (checks.status_max_age < span{})
+    return bad_input("check_status_max_age cannot be " +
+                     format_duration(checks.status_max_age) +
+                     ". Must be greater than or equal to zero");
   if (checks.flap_limit > 0 && checks.flap_window <= span{})
     return bad_input("check_flap_window cannot be " +
                      format_duration(checks.flap_window) +

@@ -309,6 +309,7 @@ struct check_settings {
   bool enable_scripts = false;       // whoever may register could run programs
   bool enable_local_scripts = false; // only for checks from files
   span update_interval = 5min;       // output alone is not worth a Raft entry
+  span status_max_age = 1min;        // 0: checks are critical after a restart
   bool discard_output = false;
   int output_max_size = 4096; // bytes, of each check
   /// Whether an HTTP check follows a redirect to another host or port: off,

@@ -309,6 +309,10 @@ constexpr setting service_table[] = {
     FIXED("enable_local_script_checks",
           config.checks_policy.enable_local_scripts,
           "Allows script checks that are defined in configuration files."),
+    FIXED("check_status_max_age", config.checks_policy.status_max_age,
+          "Longest downtime of the agent after which its checks keep their "
+          "status in the catalog until they have a new result. With 0, they "
+          "are critical after every restart."),
     FIXED("check_update_interval", config.checks_policy.update_interval,
           "Delay before a check's new output is synced to the servers if its "
           "status has not changed."),

@@ -64,6 +64,9 @@ public:
     return enforces_agent_tokens_.load(std::memory_order_relaxed);
   }
 
+  /// The size of the LAN pool as of the last anti-entropy run.
+  mutable std::atomic<std::size_t> lan_members{1};
+
 private:
   shared_cell<std::vector<std::string>> datacenters_{
       std::make_shared<const std::vector<std::string>>()};

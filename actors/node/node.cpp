@@ -4,6 +4,7 @@
 #include "actors/node/node.hpp"
 
 #include "actors/acl/tokens_file.hpp"
+#include "actors/agent/run_marker.hpp"
 #include "actors/backup/backup_keeper.hpp"
 #include "actors/backup/snapshot_archiver.hpp"
 #include "actors/base/log_line.hpp"
@@ -172,8 +173,11 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   made->wan = gossip.wan;
   made->datacenters = gossip.datacenters;
   made->coordinates = core.coordinates;
-  if (kept_files)
-    made->store = system.spawn<caf::detached>(local_store, kept_files);
+  if (kept_files) {
+    auto store = system.spawn<caf::detached>(local_store, kept_files);
+    caf::anon_send(store, at::tick::value, config.data_dir);
+    made->store = store;
+  }
   made->published = core.readers;
   made->access = access.on(0);
   made->tokens = access.tokens;
@@ -370,6 +374,9 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     if (!kept)
       return kept.failure();
     made->kept = *std::move(kept);
+    made->kept.has_run_recently =
+        has_run_recently(made->config.data_dir, read_host_uptime(),
+                         made->config.checks_policy.status_max_age);
   }
   made->core_loop = std::make_unique<io::loop>(made->system);
   for (unsigned i = 0; i < made->plan.count; ++i)

@@ -150,6 +150,9 @@ void member::spawn_agent(member_parts& parts, prng& chance) {
       adopt(io::spawn_on(system_, nullptr, actors::agent, std::move(made)));
   caf::anon_send(parts.core.cluster, at::subscribe::value,
                  caf::actor_cast<leadership_listener_actor>(agent_));
+  // Hosts do not reboot in a simulation, and every stop counts as short.
+  parts.kept.has_run_recently =
+      parts.config.checks_policy.status_max_age > span{};
   caf::anon_send(
       agent_, at::reload::value,
       local_definitions{{}, {}, facts->node, false, std::move(parts.kept)});

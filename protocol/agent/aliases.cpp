@@ -123,6 +123,8 @@ void core::repeat_aliases() {
     for (auto next = stale.begin(); next != stale.end();) {
       auto id = std::move(stale.extract(next).value());
       auto seen = status_of_alias(id);
+      if (seen)
+        end_resumption(id, local_.checks.at(id).record.service_id);
       if (seen && local_.set_status(id, seen->status, seen->output) &&
           !new_aliases_.contains(id))
         tell(task_kind::check, id);

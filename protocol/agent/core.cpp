@@ -46,6 +46,8 @@ void core::check_invariants() const {
     PRAETOR_ASSERT(one.left > 0);
   for (auto& id : new_aliases_)
     PRAETOR_ASSERT(local_.checks.contains(id));
+  for (auto& id : unknown_checks_)
+    PRAETOR_ASSERT(local_.checks.contains(id));
   for (auto& [node, source] : sources_)
     PRAETOR_ASSERT(source.ticket != 0);
   check_aliases();
@@ -113,15 +115,16 @@ std::string core::token_of_check(const std::string& id) const {
 
 // Checks came or went.
 void core::follow(const model::probe_changes& changes) {
-  auto add = [](auto& to, auto& from) {
-    to.insert(to.end(), from.begin(), from.end());
-  };
-  add(out_.stop, changes.stop);
-  add(out_.start, changes.start);
+  out_.start.insert(out_.start.end(), changes.start.begin(),
+                    changes.start.end());
+  // A reload removes some checks and adds them again.
   for (auto& id : changes.stop)
     if (!local_.checks.contains(id)) {
+      out_.stop.push_back(id);
       new_aliases_.erase(id);
       expiries_.by_check.erase(id);
+      first_results_.erase(id);
+      end_resumption(id, {});
     }
   for (auto& id : changes.start) {
     auto found = local_.checks.find(id);
@@ -129,6 +132,8 @@ void core::follow(const model::probe_changes& changes) {
       continue;
     if (found->second.definition.kind() == "alias")
       new_aliases_.insert(id);
+    if (found->second.is_tag_check() || found->second.definition.kind().empty())
+      end_resumption(id, {}); // it has replaced a check that could resume
     if (found->second.is_tag_check())
       warn_about_tag_check(found->second);
   }
@@ -292,15 +297,22 @@ void core::on_status(const std::string& id, const std::string& status,
                      const std::string& output, waiter whose) {
   hold(whose);
   auto found = local_.checks.find(id);
-  auto before =
-      found == local_.checks.end() ? std::string() : found->second.own_status();
-  if (local_.set_status(id, status, output)) {
+  if (found == local_.checks.end())
+    return settle(whose);
+  auto& check = found->second;
+  const bool is_first = !std::exchange(check.has_result, true);
+  const bool has_new_status = check.own_status() != status;
+  const bool was_unknown = unknown_checks_.contains(id);
+  if (is_first)
+    first_results_.insert(id);
+  end_resumption(id, check.record.service_id);
+  if (local_.set_status(id, status, output) || was_unknown) {
     sync_tags(whose);
     // An output alone is not worth a log entry at once. The comparison with the
     // catalogue takes it along after the update interval.
-    if (before != status || settings_.update_interval <= span{})
+    if (has_new_status || is_first || settings_.update_interval <= span{})
       tell(task_kind::check, id, whose);
-    if (before != status && is_renewed(id))
+    if (has_new_status && is_renewed(id))
       keep_check(id, whose);
     repeat_aliases();
   }

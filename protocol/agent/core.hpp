@@ -24,7 +24,7 @@
 namespace praetor::agent {
 
 /// How often the catalogue is compared with the agent, if nothing else causes
-/// it (Consul's interval for small clusters).
+/// it. It grows with the cluster; see protocol/base/stagger.hpp.
 inline constexpr span sync_interval = std::chrono::seconds(60);
 
 /// The interval of an agent with tag checks: after a lost command or a restored
@@ -34,6 +34,9 @@ inline constexpr span tag_sync_interval = std::chrono::seconds(10);
 /// When a leader or server was found, the second comparison follows after this
 /// time: meanwhile the leader registers the members, and knows less of them.
 inline constexpr span sync_again = std::chrono::seconds(2);
+
+/// After an outage, the agents of a large cluster compare at this rate.
+inline constexpr span sync_spacing = std::chrono::milliseconds(5);
 
 /// How often the ends of TTL checks are saved while clients renew them: the
 /// time that a check may lose in a crash.
@@ -82,6 +85,10 @@ struct sight {
   std::optional<seen_node> found;
   modify_index index = 0;
 };
+
+/// Finds a check of the agent's node by ID; null if there is none.
+using check_lookup =
+    std::function<std::shared_ptr<const model::check>(const std::string&)>;
 
 class core {
 public:
@@ -158,11 +165,17 @@ public:
   /// A check without a token of its own has that of its service.
   std::string token_of_check(const std::string& id) const;
 
+  void set_cluster_size(std::size_t members) { cluster_size_ = members; }
   void on_leader(bool has_leader);
   void on_comparison_due();
   /// Compares soon: something was changed that may allow what was refused.
   void compare();
+  /// Gives the checks that have had no result since a short restart their
+  /// status in the catalog. Call it before computing the repairs.
+  void resume_statuses(const check_lookup& in_catalog);
   void on_catalog(const repairs& wrong, instant now);
+  /// Call this before `on_outcome` if the command's token was denied.
+  void on_denial(std::uint64_t number);
   void on_outcome(std::uint64_t number);
 
 private:
@@ -184,8 +197,9 @@ private:
   };
   struct sent_command {
     std::vector<waiter> waiters;
-    std::vector<task> next;   // checks that need this service
-    std::string service = {}; // that it registers
+    std::vector<task> next;               // checks that need this service
+    std::string service = {};             // that it registers
+    std::vector<std::string> checks = {}; // that it registers
   };
   /// What one output tells the catalogue, by id: the number of the command.
   struct told {
@@ -230,6 +244,13 @@ private:
   void look_at(const std::string& node);
   std::string token_for_node(const std::string& node) const;
 
+  // resuming.cpp
+  void begin_resumption();
+  void end_resumption(const std::string& id, const std::string& service);
+  bool depends_on_unknown(const model::local_check& check) const;
+  bool withhold_service(const std::string& id);
+  bool withhold_check(const model::local_check& check);
+
   // tagging.cpp
   void sync_tags(waiter whose = 0);
   void warn_about_tag_check(const model::local_check& check);
@@ -261,6 +282,18 @@ private:
   std::map<std::uint64_t, sent_command> sent_;
   std::uint64_t next_number_ = 1;
   instant outputs_told_{}; // when the catalogue got all of them last
+
+  std::size_t cluster_size_ = 1;
+  bool needs_new_phase_ = true; // of the periodic comparisons
+  /// The catalog lacks changes that were made without a leader, or all of them.
+  bool has_unsent_changes_ = true;
+
+  /// The checks that have neither a result nor the catalog's status yet.
+  std::set<std::string> unknown_checks_;
+  /// The services whose commands wait for these. Empty ID: checks of the node.
+  std::set<std::string> withheld_services_;
+  /// The checks whose first output no comparison has seen in the catalog yet.
+  std::set<std::string> first_results_;
 
   struct waiting {
     std::size_t left = 0;

@@ -165,6 +165,7 @@ std::string core::restore_check(const model::kept_check& kept,
   bool told = is_told(kept, expiries_, wall_ms);
   local_.set_status(id, told ? kept.status : model::check_status::critical,
                     told ? kept.output : "");
+  local_.checks.at(id).has_result = told;
   changes.start.push_back(id);
   return {};
 }
@@ -198,6 +199,8 @@ void core::restore(const model::kept_local& kept, const kept_rules& rules,
       keep_check(id);
   }
   follow(changes);
+  if (kept.has_run_recently)
+    begin_resumption();
 }
 
 } // namespace praetor::agent

@@ -45,6 +45,8 @@ struct proposal {
   std::string token;
   std::string text;      // for the log
   model::author by = {}; // without a node: the agent itself
+  /// Follows a denied command, whose failure has been reported already.
+  bool is_fallback = false;
   friend bool operator==(const proposal&, const proposal&) = default;
 };
 

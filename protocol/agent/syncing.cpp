@@ -3,6 +3,7 @@
 
 #include "protocol/agent/core.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/stagger.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -29,6 +30,14 @@ void core::on_leader(bool has_leader) {
   has_leader_ = has_leader;
   if (!has_leader)
     return;
+  needs_new_phase_ = true;
+  // All agents learn of the servers' return at about the same time.
+  if (cluster_size_ > small_cluster_members && !has_unsent_changes_) {
+    auto window = sync_spacing * static_cast<span::rep>(cluster_size_);
+    out_.next_comparison =
+        random_between(chance_, sync_again, sync_again + window);
+    return;
+  }
   compare();
   out_.next_comparison = sync_again;
 }
@@ -38,7 +47,11 @@ void core::on_comparison_due() {
   uses_tag_interval_ = std::ranges::any_of(local_.services, [](auto& entry) {
     return !entry.second.check_tags.empty();
   });
-  out_.next_comparison = uses_tag_interval_ ? tag_sync_interval : sync_interval;
+  auto period = scaled_period(
+      uses_tag_interval_ ? tag_sync_interval : sync_interval, cluster_size_);
+  out_.next_comparison = std::exchange(needs_new_phase_, false)
+                             ? random_between(chance_, sync_again, period)
+                             : jittered(chance_, period);
 }
 
 // Whether the catalogue is about to get the service as it is here.
@@ -53,6 +66,7 @@ bool core::is_on_its_way(const std::string& service) const {
 }
 
 void core::on_catalog(const repairs& wrong, instant now) {
+  has_unsent_changes_ = false;
   for (auto& [id, tags] : wrong.tags) {
     if (is_on_its_way(id))
       continue; // our tags are newer
@@ -70,10 +84,14 @@ void core::on_catalog(const repairs& wrong, instant now) {
   for (auto& id : wrong.services)
     tell(task_kind::service, id);
   tell_again(wrong.checks, wrong.services);
-  if (now - outputs_told_ >= settings_.update_interval) {
+  std::vector<std::string> first_outputs;
+  std::ranges::copy_if(wrong.outputs, std::back_inserter(first_outputs),
+                       [&](auto& id) { return first_results_.contains(id); });
+  first_results_.clear();
+  const bool are_outputs_due = now - outputs_told_ >= settings_.update_interval;
+  if (are_outputs_due)
     outputs_told_ = now;
-    tell_again(wrong.outputs, wrong.services);
-  }
+  tell_again(are_outputs_due ? wrong.outputs : first_outputs, wrong.services);
   for (auto& id : wrong.unknown_services)
     tell(task_kind::service_removal, id, 0, tokens_.user);
   for (auto& id : wrong.unknown_checks)
@@ -116,6 +134,7 @@ void core::send_due() {
     return;
   // The next leader's catalogue will be compared.
   if (!has_leader_) {
+    has_unsent_changes_ = true;
     for (auto& one : std::exchange(due_, {}))
       settle(one.waiters);
     return;
@@ -151,7 +170,7 @@ void core::send(task one, told& so_far) {
 
 void core::send_service(task one, told& so_far) {
   auto found = local_.services.find(one.id);
-  if (found == local_.services.end())
+  if (found == local_.services.end() || withhold_service(one.id))
     return settle(one.waiters);
   auto token = token_of_service(one.id);
   std::vector<std::string> along;
@@ -185,7 +204,7 @@ void core::send_service(task one, told& so_far) {
   }
   auto number = propose(
       {0, std::move(command), token, "service: service=" + one.id, one.by},
-      {std::move(one.waiters), std::move(next), one.id});
+      {std::move(one.waiters), std::move(next), one.id, along});
   so_far.services[one.id] = number;
   for (auto& id : along)
     so_far.checks[id] = number;
@@ -193,7 +212,7 @@ void core::send_service(task one, told& so_far) {
 
 void core::send_check(task one, told& so_far) {
   auto found = local_.checks.find(one.id);
-  if (found == local_.checks.end())
+  if (found == local_.checks.end() || withhold_check(found->second))
     return settle(one.waiters);
   auto join = [&](std::vector<waiter>& waiters) {
     waiters.insert(waiters.end(), one.waiters.begin(), one.waiters.end());
@@ -218,7 +237,7 @@ void core::send_check(task one, told& so_far) {
   so_far.checks[one.id] =
       propose({0, std::move(command), token_of_check(one.id),
                "check: check=" + one.id, one.by},
-              {std::move(one.waiters), {}});
+              {std::move(one.waiters), {}, {}, {one.id}});
 }
 
 void core::send_removal(task one, told& so_far) {
@@ -235,6 +254,29 @@ void core::send_removal(task one, told& so_far) {
                       : "check deregistration: check=" + one.id,
            one.by},
           {std::move(one.waiters), {}});
+}
+
+// A dead instance must leave discovery even if its token was deleted. The
+// agent's token may report failures on its node, but no recovery.
+void core::on_denial(std::uint64_t number) {
+  auto& denied = sent_.at(number);
+  for (const auto& id : denied.checks) {
+    auto found = local_.checks.find(id);
+    if (found == local_.checks.end() || token_of_check(id) == tokens_.own)
+      continue;
+    const auto& check = found->second;
+    const bool is_observed =
+        check.has_result ||
+        (check.definition.kind() == "alias" && status_of_alias(id));
+    if (!is_observed || check.record.status == model::check_status::passing)
+      continue;
+    auto command = for_own_node();
+    command.skip_node_update = true;
+    command.checks.push_back(check.record);
+    propose(
+        {0, std::move(command), tokens_.own, "failure: check=" + id, {}, true},
+        {});
+  }
 }
 
 void core::on_outcome(std::uint64_t number) {

@@ -1,6 +1,7 @@
 #include "protocol/health/check.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "protocol/base/stagger.hpp"
 #include "protocol/health/expectations.hpp"
 #include "protocol/model/local_tags.hpp"
 
@@ -129,6 +130,17 @@ span check::first_delay() {
   return span{static_cast<span::rep>(chance_.below(bound))};
 }
 
+span check::prompt_first_delay(std::size_t checks) {
+  auto bound =
+      std::max(first_probe_delay_max,
+               first_probe_delay_min +
+                   first_probe_spacing * static_cast<span::rep>(checks));
+  if (settings_.interval <= bound)
+    return first_delay();
+  needs_new_phase_ = true;
+  return random_between(chance_, first_probe_delay_min, bound);
+}
+
 std::optional<change> check::on_result(probe_result found, instant now) {
   PRAETOR_ASSERT(is_known(found.status));
   bool failed = found.status == critical;
@@ -179,10 +191,13 @@ std::optional<change> check::on_tick(instant now) {
   return report(critical, std::move(text), now);
 }
 
-instant check::next_probe(instant now) const {
+instant check::next_probe(instant now) {
   PRAETOR_ASSERT(settings_.interval >= interval_min);
+  auto delay = std::exchange(needs_new_phase_, false)
+                   ? random_between(chance_, interval_min, settings_.interval)
+                   : settings_.interval;
   auto slot = std::min(settings_.interval / 100, probe_slot_max);
-  auto since_epoch = (now + settings_.interval + slot / 2).time_since_epoch();
+  auto since_epoch = (now + delay + slot / 2).time_since_epoch();
   instant next{since_epoch - since_epoch % slot};
   PRAETOR_ASSERT(next > now);
   return next;
@@ -218,7 +233,9 @@ std::optional<change> check::report(std::string status, std::string output,
     if (is_held_)
       output = flap_text();
   }
-  if (!is_first_failure && status == status_ && output == output_)
+  // The agent may have assumed another status than this check started with.
+  const bool is_first = !std::exchange(has_reported_, true);
+  if (!is_first && !is_first_failure && status == status_ && output == output_)
     return std::nullopt;
   status_ = std::move(status);
   output_ = std::move(output);

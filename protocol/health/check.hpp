@@ -24,6 +24,13 @@ inline constexpr span interval_min = std::chrono::seconds(1);
 /// than a probe.
 inline constexpr span probe_slot_max = std::chrono::milliseconds(100);
 
+/// A check without a result runs first within this range of delays.
+inline constexpr span first_probe_delay_min = std::chrono::seconds(1);
+inline constexpr span first_probe_delay_max = std::chrono::seconds(3);
+
+/// The range grows with the number of checks, to 500 first probes a second.
+inline constexpr span first_probe_spacing = std::chrono::milliseconds(2);
+
 /// The timeout of HTTP, TCP, UDP, gRPC and HTTP/2 probes.
 inline constexpr span network_timeout_default = std::chrono::seconds(10);
 
@@ -114,6 +121,8 @@ public:
   /// The delay before the first probe: random and below the interval, so that
   /// checks which are registered together spread evenly.
   span first_delay();
+  /// The delay for a check without a result, on an agent with so many checks.
+  span prompt_first_delay(std::size_t checks);
 
   /// Counts a result and returns the change to report, if any. The first result
   /// counts at once. After that a status has to occur success_before_passing or
@@ -134,8 +143,9 @@ public:
 
   /// When to start the probe after one that ended at `now`. The interval runs
   /// from end to start, so that slow probes never overlap. Rounded to the
-  /// nearest slot.
-  instant next_probe(instant now) const;
+  /// nearest slot. After a prompt first probe the delay is random, so that the
+  /// checks spread over their intervals.
+  instant next_probe(instant now);
 
   /// Whether the check has been critical for longer than deregister_after. Only
   /// reported states count, not the initial one.
@@ -163,6 +173,8 @@ private:
   std::string ttl_output_; // the last update, repeated when the TTL expires
   std::optional<instant> ttl_end_;
   std::optional<instant> critical_since_;
+  bool has_reported_ = false;
+  bool needs_new_phase_ = false;
 
   // For flap damping: the last status and output before damping, and the times
   // of the last limit + 1 changes of state.

@@ -28,6 +28,8 @@ public:
                    std::uint64_t unix_ms);
 
   span interval() const { return interval_; }
+  /// For other periodic requests: shorter by a random part in a large cluster.
+  span staggered_interval() { return interval_ - jitter(); }
   /// The server whose latest receipt says that it is the leader, if any.
   std::string leader() const;
   /// How far the local clock is at least ahead of most servers' clocks.

@@ -37,6 +37,8 @@ struct kept_local {
   std::vector<service_definition> services;
   std::vector<kept_check> checks;
   kept_expiries expiries;
+  /// The agent stopped a short time ago, and the host has not rebooted since.
+  bool has_run_recently = false;
 };
 
 std::string encode_local(const service_definition& what);

@@ -62,6 +62,12 @@ check make_record(const check_definition& definition, const std::string& node,
   return record;
 }
 
+bool continues_check(const check_definition& next, const local_check& old) {
+  return is_same_check(packed_definition(next), old.definition) ||
+         (next.status.empty() && next.service_id == old.record.service_id &&
+          old.definition.kind() == kind_of(next));
+}
+
 // The records of the ids that the list has under that name.
 template <class Record>
 std::vector<const Record*>
@@ -352,9 +358,10 @@ result<probe_changes> local_state::add_check(check_definition definition,
       !ok)
     return ok.failure();
   probe_changes changes;
-  // A check that is registered on its own starts with a new status. A tag check
-  // does so only if its client reports one, or else its tags would flap.
-  if (definition.tags_when_passing.empty())
+  // `put_check` has the rules for tag checks.
+  if (auto old = checks.find(definition.id);
+      old != checks.end() && definition.tags_when_passing.empty() &&
+      !continues_check(definition, old->second))
     erase_check(definition.id);
   put_check(definition, owner, from_files, changes);
   return changes;
@@ -457,6 +464,7 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
       auto resumed = checks.at(id);
       resumed.inherit_result(old->second);
       set_status(id, resumed.own_status(), resumed.own_output());
+      checks.at(id).has_result = resumed.has_result;
     }
   }
   return changes;

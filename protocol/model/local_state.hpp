@@ -39,6 +39,9 @@ struct local_check {
   bool from_files = false;
   /// The real status of a tag check (local_tags.hpp); empty for other checks.
   std::string tag_status = {};
+  /// False while the status is assumed: configured, or taken from the catalog
+  /// or from a check with another definition.
+  bool has_result = false;
 
   bool is_tag_check() const { return !tag_status.empty(); }
   /// The result as the probe or the client has reported it.
@@ -51,6 +54,10 @@ struct local_check {
   /// could add a tag for which no probe has passed.
   void inherit_result(const local_check& former);
 };
+
+/// Whether the definitions are equal, apart from their tokens.
+bool is_same_check(const packed_definition& first,
+                   const packed_definition& second);
 
 /// The checks whose probes must start or stop after a change.
 struct probe_changes {
@@ -89,6 +96,8 @@ struct local_state {
   /// False if there is no such service.
   bool remove_service(const std::string& id, probe_changes& changes);
 
+  /// A check that is registered again keeps its status, unless the definition
+  /// has changed and names a status, another service or another kind of probe.
   result<probe_changes> add_check(check_definition definition, bool from_files);
   bool remove_check(const std::string& id, probe_changes& changes);
 

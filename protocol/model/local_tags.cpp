@@ -140,6 +140,16 @@ void local_check::inherit_result(const local_check& former) {
   if (!is_tag_check() ||
       is_same_tag_check(definition.open(), former.definition.open()))
     set_result(former.own_status(), former.own_output());
+  has_result =
+      former.has_result && is_same_check(definition, former.definition);
+}
+
+bool is_same_check(const packed_definition& first,
+                   const packed_definition& second) {
+  auto opened = first.open();
+  auto other = second.open();
+  opened.token = other.token;
+  return opened == other;
 }
 
 status local_state::check_tag_limit(const std::string& service_id,

@@ -169,7 +169,7 @@ void health_monitor::run_periodic_checks() {
     return;
   checked_tokens_ = tokens;
   if (context_->access->rules().asks_others)
-    next_token_check_ = now + schedule_.interval();
+    next_token_check_ = now + schedule_.staggered_interval();
   check_own_tokens(self_, context_);
 }
 
@@ -190,10 +190,10 @@ void health_monitor::collect_problems() {
   now = context_->time->now(); // not before the time of any record
   for (const auto& job : jobs) {
     if (job.name == anti_entropy_job.name)
-      next_sync_ =
-          job.failing_since
-              ? std::optional(next_sync_.value_or(now + schedule_.interval()))
-              : std::nullopt;
+      next_sync_ = job.failing_since
+                       ? std::optional(next_sync_.value_or(
+                             now + schedule_.staggered_interval()))
+                       : std::nullopt;
     const bool is_consequence = is_cut_off_ &&
                                 job.name != client_rpc_job.name &&
                                 is_no_server(job.last_error);

@@ -22,16 +22,18 @@ std::string check_of(const std::string& service) {
   return service == bare ? "" : service + "-check";
 }
 
-http::agent::register_service make_definition(const std::string& id, int port) {
+http::agent::register_service make_definition(const std::string& id,
+                                              const tenancy& wanted) {
   http::agent::register_service asked;
   auto& definition = asked.definition;
   definition.service.id = definition.service.name = id;
-  definition.service.port = port;
+  definition.service.port = wanted.port;
   if (id == bare)
     return asked;
   model::check_definition check;
   check.id = check.name = check_of(id);
   check.service_id = id;
+  check.notes = wanted.generation;
   if (id == probed) {
     check.http = "http://127.0.0.1/health";
     check.interval = 1s;
@@ -70,7 +72,32 @@ void workload::act_later() {
                     });
 }
 
+// Every probe has an output, so a critical status without one was assumed.
+void workload::check_restarts() {
+  for (std::size_t server = 0; server < world_.size(); ++server) {
+    auto state = world_.at(server).newest();
+    if (!state || state->applied <= examined_)
+      continue;
+    examined_ = state->applied;
+    for (std::size_t node = 0; node < all_.size(); ++node) {
+      auto check = state->catalog.check(world_.name_of(node), check_of(probed));
+      auto wanted = all_[node].find(probed);
+      auto passing = std::exchange(passing_[node], {});
+      if (!check || wanted == all_[node].end())
+        continue;
+      if (check->status == check_status::passing)
+        passing_[node] = check->notes;
+      else if (check->output.empty() && check->notes == passing &&
+               wanted->second.generation == passing &&
+               wanted->second.first_life != world_.net().at(node).life)
+        world_.checks().violate("a restart of " + world_.name_of(node) +
+                                " made its passing check critical");
+    }
+  }
+}
+
 void workload::act() {
+  check_restarts();
   auto node = chance_.below(world_.stations());
   std::string id = ids[chance_.below(std::size(ids))];
   ++deeds_;
@@ -105,9 +132,12 @@ void workload::enlist(std::size_t node, const std::string& id) {
     known.port = port;
     known.check = check_of(id);
     // A check that is registered again keeps its status.
-    if (known.status.empty())
+    if (known.status.empty()) {
       known.status = check_status::critical;
-    one.ask(make_definition(id, port));
+      known.generation = std::to_string(deeds_);
+      known.first_life = world_.net().at(node).life;
+    }
+    one.ask(make_definition(id, known));
   });
 }
 

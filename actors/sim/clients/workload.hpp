@@ -13,6 +13,9 @@ struct tenancy {
   int port = 0;
   std::string check;  // its id; empty: the service has none
   std::string status; // of that check, as the catalogue must show it
+  /// The notes of that check. They change when the service was deregistered.
+  std::string generation;
+  std::uint64_t first_life = 0; // of the agent that got this generation
 };
 
 class workload {
@@ -37,10 +40,14 @@ private:
   void dismiss(std::size_t node, const std::string& id);
   void change_health(std::size_t node, const std::string& id);
   void meddle(std::size_t node, const std::string& id);
+  void check_restarts();
 
   world& world_;
   prng chance_;
   std::vector<std::map<std::string, tenancy>> all_; // by node
+  /// By node: the generation of the probed check while it is seen passing.
+  std::map<std::size_t, std::string> passing_;
+  modify_index examined_ = 0;
   std::uint64_t deeds_ = 0;
   bool is_busy_ = true;
 };

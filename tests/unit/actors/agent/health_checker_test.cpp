@@ -100,11 +100,14 @@ TEST_CASE_FIXTURE(checker_fixture, "a checker that was stopped neither probes "
 }
 
 TEST_CASE_FIXTURE(checker_fixture, "a checker that goes on with what was known "
-                                   "does not report it again") {
+                                   "reports it only once") {
   start(tcp_check(), "passing", "fine");
   world.pass(10s);
   probes.finish(world, "passing", "fine");
-  CHECK(agent.reports.empty());
+  CHECK(agent.reports.size() == 1);
+  world.pass(10s);
+  probes.finish(world, "passing", "fine");
+  CHECK(agent.reports.size() == 1);
 }
 
 TEST_CASE_FIXTURE(checker_fixture, "a TTL that is kept up does not run out") {

@@ -168,6 +168,7 @@ TEST_CASE_FIXTURE(core_fixture, "an output alone waits for the update "
   rules.update_interval = 5min;
   restart();
   REQUIRE(own.add_check(ttl("a"), ""));
+  own.on_status("a", "critical", "the first result");
   told();
   own.on_status("a", "critical", "words", 7);
   auto out = own.take_output();

@@ -170,10 +170,12 @@ TEST_CASE("only an agent with tag checks compares the catalog more often") {
   CHECK(settle(agent).next_comparison == sync_again);
   CHECK_FALSE(report(agent, "passing").next_comparison);
   agent.on_comparison_due();
-  CHECK(settle(agent).next_comparison == tag_sync_interval);
+  auto next = settle(agent).next_comparison;
+  CHECK(next >= sync_again);
+  CHECK(next < tag_sync_interval);
   agent.remove_check("role");
   agent.on_comparison_due();
-  CHECK(settle(agent).next_comparison == sync_interval);
+  CHECK(settle(agent).next_comparison >= sync_interval * 9 / 10);
 }
 
 TEST_CASE("an alias check can add a tag") {

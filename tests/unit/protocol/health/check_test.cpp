@@ -138,6 +138,7 @@ TEST_CASE("a restored check goes on with what it last said") {
   one.restore("passing", "fine");
   CHECK(one.status() == "passing");
   CHECK(one.output() == "fine");
+  CHECK(one.on_result({"passing", "fine"}, start) == change{"passing", "fine"});
   CHECK_FALSE(one.on_result({"passing", "fine"}, start));
 }
 

@@ -299,13 +299,13 @@ TEST_CASE("a check takes its name as its id and may belong to a service") {
   CHECK(record.service_tags == texts{"t"});
 }
 
-TEST_CASE("a check that is registered on its own starts anew") {
+TEST_CASE("a check that is registered on its own keeps its result") {
   local_state state;
   add(state, ttl_check("c", "c"));
   CHECK(state.set_status("c", check_status::passing, "fine"));
   add(state, ttl_check("c", "c"));
-  CHECK(state.checks.at("c").record.status == check_status::critical);
-  CHECK(state.checks.at("c").record.output.empty());
+  CHECK(state.checks.at("c").record.status == check_status::passing);
+  CHECK(state.checks.at("c").record.output == "fine");
 }
 
 TEST_CASE("a status is news only if something changed") {

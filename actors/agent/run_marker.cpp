@@ -1,0 +1,70 @@
+#include "actors/agent/run_marker.hpp"
+
+#include "protocol/health/wording.hpp"
+
+#include <cerrno>
+#include <ctime>
+#include <fcntl.h>
+#include <fstream>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace praetor::actors {
+namespace {
+
+constexpr const char* run_marker_name = "/running";
+
+// Releases without the marker save their member list whenever they join. It
+// shows only that they ran since the boot, and not for how long.
+bool has_saved_members_since(const std::string& data_dir, std::int64_t time) {
+  struct stat file {};
+  return ::stat((data_dir + "/serf/members").c_str(), &file) == 0 &&
+         file.st_mtime >= time;
+}
+
+} // namespace
+
+host_uptime read_host_uptime() {
+  host_uptime now;
+  std::ifstream("/proc/sys/kernel/random/boot_id") >> now.boot_id;
+  timespec uptime{};
+  ::clock_gettime(CLOCK_BOOTTIME, &uptime);
+  now.seconds = uptime.tv_sec;
+  now.booted_at = std::time(nullptr) - now.seconds;
+  return now;
+}
+
+status write_run_marker(const std::string& data_dir, const host_uptime& now) {
+  auto path = data_dir + run_marker_name;
+  auto line = now.boot_id + " " + std::to_string(now.seconds) + "\n";
+  // In place, so that neither a crash nor a full disk leaves an empty file.
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  const int failure =
+      file < 0 || ::write(file, line.data(), line.size()) < 0 ? errno : 0;
+  if (file >= 0)
+    ::close(file);
+  if (failure == 0)
+    return {};
+  return fail(errc::io, "failed to write " + path + ": " +
+                            health::system_error_text(failure));
+}
+
+bool has_run_recently(const std::string& data_dir, const host_uptime& now,
+                      span max_age) {
+  if (max_age <= span{} || now.boot_id.empty())
+    return false;
+  std::ifstream marker(data_dir + run_marker_name);
+  if (!marker)
+    return has_saved_members_since(data_dir, now.booted_at);
+  host_uptime last;
+  if (!(marker >> last.boot_id >> last.seconds) ||
+      last.boot_id != now.boot_id || last.seconds < 0 ||
+      last.seconds > now.seconds)
+    return false;
+  // The agent may have run until just before the next renewal.
+  return std::chrono::seconds(now.seconds - last.seconds) -
+             run_marker_interval <=
+         max_age;
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,30 @@
+#pragma once
+
+// The file DATA_DIR/running records when the agent last ran: the host's boot
+// ID, a space, and the seconds since that boot. It decides whether the statuses
+// that the catalog has of the agent's checks are still recent at the next
+// start.
+
+#include "protocol/base/result.hpp"
+#include "protocol/base/time.hpp"
+
+namespace praetor::actors {
+
+inline constexpr span run_marker_interval = std::chrono::seconds(5);
+
+struct host_uptime {
+  std::string boot_id;        // empty: unknown
+  std::int64_t seconds = 0;   // since the boot, including suspension
+  std::int64_t booted_at = 0; // in seconds since 1970
+};
+
+host_uptime read_host_uptime();
+
+/// Does not sync the file, which is of no use after a reboot.
+status write_run_marker(const std::string& data_dir, const host_uptime& now);
+
+/// Call this before the agent writes to the directory.
+bool has_run_recently(const std::string& data_dir, const host_uptime& now,
+                      span max_age);
+
+} // namespace praetor::actors

@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Neither a restart of an agent nor a repeated registration takes a healthy
+service out of discovery, and a dead one always leaves it."""
+
+import contextlib
+import signal
+import socket
+
+from acl_setup import AS_ROOT, create, server
+from node import Node, check, contains, equal, main, random_address, test, until
+
+REGISTER = "/v1/agent/service/register"
+
+
+@contextlib.contextmanager
+def listener():
+    """Yields a listening socket and a check of it that is not due again."""
+    with socket.create_server((random_address(), 0), backlog=512) as target:
+        host, port = target.getsockname()
+        yield target, {"TCP": f"{host}:{port}", "Interval": "1h"}
+
+
+def start_client(binary, home, head, **settings):
+    return Node(binary, "-node=worker", f"-retry-join={head.address}",
+                config={"leave_on_terminate": False, **settings},
+                data_dir=home / "worker").start()
+
+
+def statuses(head, **options):
+    return {record["CheckID"]: record["Status"]
+            for record in head.get("/v1/health/node/worker", **options)}
+
+
+def until_passing(head, count, **options):
+    until("passing checks", lambda: list(statuses(head, **options).values())
+          == ["passing"] * (count + 1))
+
+
+def hold_session(head):
+    """Returns a function that says whether no check has been critical since."""
+    session = head.put("/v1/session/create", {
+        "Node": "worker", "Checks": list(statuses(head))}).json()["ID"]
+    return lambda: bool(head.get(f"/v1/session/info/{session}"))
+
+
+def until_probed(target):
+    target.settimeout(20)
+    target.accept()[0].close()
+
+
+@test("checks of every kind keep their status through a stop and a crash")
+def restart(binary, home):
+    head = Node(binary).start()
+    with listener() as (target, probe):
+        client = start_client(binary, home, head, services=[
+            {"name": "web", "checks": [{"id": "beat", "ttl": "1h"}]},
+            {"name": "front", "check": {"alias_service": "api"}}])
+        client.put(REGISTER, {"Name": "api", "Check": probe})
+        client.put("/v1/agent/check/pass/beat")
+        until_probed(target)
+        until_passing(head, 3)
+        is_held = hold_session(head)
+        for which in signal.SIGTERM, signal.SIGKILL:
+            client.stop(which)
+            client.start().put(REGISTER, {"Name": "api", "Check": probe})
+            until_probed(target)
+            check(is_held(), f"a check was critical after {which.name}")
+        equal(client.get("/v1/agent/checks")["beat"]["Status"], "passing")
+        client.stop()
+    client.start()
+    contains(head.until_check("service:api", "critical")["Output"], "refused")
+
+
+@test("checks start critical after a reboot, or if the setting says so")
+def not_resumed(binary, home):
+    head = Node(binary).start()
+    client = start_client(binary, home, head, check={
+        "id": "beat", "name": "beat", "ttl": "1h"})
+    for prepare in (
+            lambda: (home / "worker/running").write_text("another-boot 1\n"),
+            lambda: client.define("old", {"check_status_max_age": "0s"})):
+        client.put("/v1/agent/check/pass/beat")
+        until_passing(head, 1)
+        client.stop()
+        prepare()
+        client.start()
+        head.until_check("beat", "critical")
+
+
+@test("a repeated registration changes nothing in the catalog")
+def repeated(binary, home):
+    head = Node(binary).start()
+    with listener() as (_, probe):
+        client = start_client(binary, home, head, check={
+            "id": "file", "name": "file", "ttl": "1h"})
+        beat = {"Name": "beat", "ServiceID": "api", "TTL": "1h"}
+
+        def register():
+            client.put(REGISTER, {"Name": "api", "Check": probe})
+            client.put("/v1/agent/check/register", beat)
+            client.put("/v1/agent/reload")
+
+        register()
+        for name in "beat", "file":
+            client.put(f"/v1/agent/check/pass/{name}")
+        until_passing(head, 3)
+        is_held = hold_session(head)
+        before = head.get("/v1/health/node/worker")
+        register()
+        equal(head.get("/v1/health/node/worker"), before)
+        check(is_held(), "the session has ended")
+
+
+@test("a service whose token was deleted can fail, but not recover")
+def deleted_token(binary, home):
+    head = server(binary, home, "dc1")
+    agent = create(head, "token", NodeIdentities=[
+        {"NodeName": "worker", "Datacenter": "dc1"}])["SecretID"]
+    team = create(head, "token", ServiceIdentities=[{"ServiceName": "api"}])
+    client = start_client(binary, home, head, acl={
+        "enabled": True, "default_policy": "deny", "tokens": {"agent": agent}})
+    client.put(REGISTER, {"Name": "api", "Check": {
+        "TTL": "1h", "Status": "passing"}},
+        headers={"X-Consul-Token": team["SecretID"]})
+    until_passing(head, 1, headers=AS_ROOT)
+    head.http("DELETE", f"/v1/acl/token/{team['AccessorID']}",
+              headers=AS_ROOT).ok()
+    client.put("/v1/agent/check/fail/service:api", headers=AS_ROOT)
+    until("the failure", lambda: statuses(head, headers=AS_ROOT)["service:api"]
+          == "critical")
+    for status, expected in (("critical", 200), ("passing", 403),
+                             ("warning", 403)):
+        equal(head.http("PUT", "/v1/catalog/register", {
+            "Node": "worker", "Address": client.address, "SkipNodeUpdate": True,
+            "Check": {"CheckID": "service:api", "Name": "api",
+                      "ServiceID": "api", "Status": status}},
+            {"X-Consul-Token": agent}).status, expected, status)
+
+
+if __name__ == "__main__":
+    main()

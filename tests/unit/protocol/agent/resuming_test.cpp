@@ -1,0 +1,201 @@
+#include "protocol/agent/core.hpp"
+
+#include "protocol/base/stagger.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <ranges>
+
+namespace praetor::agent::resuming_test {
+
+using namespace std::chrono_literals;
+using lines = std::vector<std::string>;
+
+model::check_definition probe(const std::string& id) {
+  model::check_definition check;
+  check.id = check.name = id;
+  check.service_id = "web";
+  check.tcp = "127.0.0.1:80";
+  check.interval = 1h;
+  return check;
+}
+
+model::check_definition ttl(const std::string& id) {
+  auto check = probe(id);
+  check.tcp.clear();
+  check.interval = {};
+  check.ttl = 10s;
+  return check;
+}
+
+model::service_definition web(std::vector<model::check_definition> checks) {
+  model::service_definition definition;
+  definition.service.name = "web";
+  definition.token = "team";
+  definition.checks = std::move(checks);
+  return definition;
+}
+
+struct restarted {
+  explicit restarted(std::vector<model::check_definition> checks,
+                     bool has_run_recently = true)
+      : agent(rules()) {
+    agent.set_tokens({"user", "agent"});
+    REQUIRE(agent.set_definitions({web(std::move(checks))}, {}));
+    model::kept_local saved{.has_run_recently = has_run_recently};
+    saved.expiries.by_check = {{"unexpired", 2000}, {"expired", 500}};
+    agent.restore(saved, {}, 1000);
+    agent.on_leader(true);
+    agent.take_output();
+  }
+
+  static settings rules() {
+    settings chosen;
+    chosen.node.name = "n";
+    chosen.update_interval = 5min;
+    return chosen;
+  }
+
+  // Every check is passing in the catalog.
+  void read_catalog() {
+    agent.resume_statuses([this](const std::string& id) {
+      auto record = agent.local().checks.at(id).record;
+      record.status = "passing";
+      record.output = "before";
+      return std::make_shared<const model::check>(std::move(record));
+    });
+  }
+
+  std::string status(const std::string& id) const {
+    return agent.local().checks.at(id).record.status;
+  }
+
+  // "TOKEN CHECK=STATUS" for each check that the next commands carry.
+  lines sent() {
+    lines checks;
+    for (const auto& proposal : agent.take_output().proposals) {
+      last_number = proposal.number;
+      for (const auto& check :
+           std::get<model::catalog_register>(proposal.command).checks)
+        checks.push_back(proposal.token + " " + check.id + "=" + check.status);
+    }
+    agent.check_invariants();
+    return checks;
+  }
+
+  core agent;
+  std::uint64_t last_number = 0;
+};
+
+TEST_CASE("a check without a result takes its status from the catalog") {
+  restarted host({probe("a"), probe("b"), ttl("unexpired"), ttl("expired")});
+  host.agent.on_status("b", "critical", "refused");
+  host.read_catalog();
+  CHECK(host.status("a") == "passing");
+  CHECK(host.status("b") == "critical");
+  CHECK(host.status("unexpired") == "passing");
+  CHECK(host.status("expired") == "critical");
+  CHECK(host.agent.resume_ttl("unexpired", 1000) == 1s);
+}
+
+TEST_CASE(
+    "after a long stop, and for a tag check, the catalog does not count") {
+  restarted late({probe("a")}, false);
+  late.read_catalog();
+  CHECK(late.status("a") == "critical");
+  auto role = probe("role");
+  role.tags_when_passing = {"primary"};
+  restarted host({role});
+  host.read_catalog();
+  CHECK(host.agent.local().services.at("web").definition.service.tags.empty());
+}
+
+TEST_CASE("no command carries a status that a restart has assumed") {
+  auto alias = ttl("alias");
+  alias.ttl = {};
+  alias.alias_service = "web";
+  restarted host({probe("a"), probe("b"), alias});
+  REQUIRE(host.agent.add_service(web({probe("a"), probe("b"), alias}), true));
+  REQUIRE(host.agent.add_check(probe("a"), ""));
+  CHECK(host.sent().empty());
+  host.agent.resume_statuses([](const std::string&) { return nullptr; });
+  host.agent.on_catalog({.services = {"web"}}, {});
+  host.agent.on_status("a", "passing", "");
+  CHECK(host.sent().empty());
+  host.agent.on_status("b", "passing", "");
+  CHECK(host.sent() ==
+        lines{"team a=passing", "team alias=passing", "team b=passing"});
+}
+
+TEST_CASE("only the first output of a check does not wait for the interval") {
+  restarted host({probe("a")}, false);
+  host.agent.on_status("a", "critical", "refused");
+  CHECK(host.sent() == lines{"team a=critical"});
+  host.agent.on_catalog({.outputs = {"a"}}, {}); // the command was lost
+  CHECK(host.sent() == lines{"team a=critical"});
+  host.agent.on_catalog({}, {});
+  host.agent.on_status("a", "critical", "timeout");
+  host.agent.on_catalog({.outputs = {"a"}}, {});
+  CHECK(host.sent().empty());
+}
+
+TEST_CASE("a repeated registration keeps the status") {
+  auto check = ttl("a");
+  check.status = "critical";
+  restarted host({}, false);
+  REQUIRE(host.agent.add_check(check, ""));
+  host.agent.on_status("a", "passing", "fine");
+  check.token = "rotated";
+  REQUIRE(host.agent.add_check(check, ""));
+  CHECK(host.status("a") == "passing");
+  REQUIRE(host.agent.add_check(ttl("a"), ""));
+  CHECK(host.status("a") == "passing");
+  REQUIRE(host.agent.add_check(check, "")); // has changed, and names a status
+  CHECK(host.status("a") == "critical");
+}
+
+TEST_CASE("the agent's token reports a failure that was denied") {
+  restarted host({probe("a"), probe("b"), probe("unrun")}, false);
+  host.agent.on_status("a", "passing", "");
+  host.agent.on_status("b", "critical", "refused");
+  host.sent();
+  host.agent.on_catalog({.services = {"web"}}, {});
+  CHECK(host.sent().size() == 3);
+  host.agent.on_denial(host.last_number);
+  CHECK(host.sent() == lines{"agent b=critical"});
+}
+
+TEST_CASE("agents that find the servers together compare at different times") {
+  constexpr std::size_t agents = 5000;
+  std::map<span::rep, std::size_t> first_by_second;
+  std::map<span::rep, std::size_t> next_by_second;
+  for (std::size_t seed = 0; seed < agents; ++seed) {
+    core agent({}, seed);
+    agent.set_cluster_size(agents);
+    agent.on_catalog({}, {});
+    agent.on_leader(true);
+    auto out = agent.take_output();
+    REQUIRE_FALSE(out.compares);
+    ++first_by_second[out.next_comparison.value_or(span{}) / 1s];
+    agent.on_comparison_due();
+    ++next_by_second[agent.take_output().next_comparison.value_or(span{}) / 1s];
+  }
+  CHECK(std::ranges::max(first_by_second | std::views::values) < agents / 15);
+  CHECK(std::ranges::max(next_by_second | std::views::values) < agents / 100);
+  CHECK(next_by_second.rbegin()->first * 1s <
+        scaled_period(sync_interval, agents));
+}
+
+TEST_CASE("changes from the time of an outage are synced without a delay") {
+  restarted host({probe("a")}, false);
+  host.agent.set_cluster_size(5000);
+  host.agent.on_catalog({}, {});
+  host.agent.on_leader(false);
+  host.agent.on_status("a", "critical", "refused");
+  host.sent();
+  host.agent.on_leader(true);
+  CHECK(host.agent.take_output().compares);
+}
+
+} // namespace praetor::agent::resuming_test
