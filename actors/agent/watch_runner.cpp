@@ -4,7 +4,6 @@
 #include "actors/base/sender.hpp"
 #include "actors/messages/job_board.hpp"
 #include "http/client/client.hpp"
-#include "http/json/format.hpp"
 #include "http/record_path.hpp"
 #include "http/records/agent/debug_settings.hpp"
 
@@ -76,16 +75,14 @@ void on_watch_response(watch_runner_ptr self,
     return ask_after(self, state.query->on_failure(data.failure()));
   auto hash = response.content_hash();
   auto pause = state.query->on_success(response.index, hash);
-  auto text = http::compact(*data);
-  // The index moves for other data too; only a change is worth a run.
-  if (state.data == text)
+  auto input = state.changes.next(state.parts->watch.what, *data);
+  if (!input)
     return ask_after(self, pause);
-  state.data = std::move(text);
   state.parts->jobs->expect_report(watch_handler_job, watch_handler_patience,
                                    std::to_string(self->id()));
   state.handler = state.parts->start_handler(
       state.parts->watch,
-      {hash.empty() ? std::to_string(response.index) : hash, *state.data},
+      {hash.empty() ? std::to_string(response.index) : hash, *std::move(input)},
       [send = sender_to(self)](health::probe_result found) {
         send(at::report::value, std::move(found.status),
              std::move(found.output));

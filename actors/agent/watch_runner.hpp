@@ -9,6 +9,7 @@
 #include "actors/probes/probe.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/http/own_api.hpp"
+#include "http/records/watch_changes.hpp"
 
 #include <functional>
 #include <memory>
@@ -52,7 +53,7 @@ struct watch_runner_state {
   std::shared_ptr<watch_runner_parts> parts;
   own_api api{watch_answer_bytes_max};
   std::optional<query_watch> query;
-  std::optional<std::string> data;
+  http::watch_changes changes;
   praetor::io::probe handler;
   timer_id timer;
 };

@@ -5,6 +5,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "http/options.hpp"
+#include "http/records/watch_changes.hpp"
 #include "protocol/base/query_watch.hpp"
 #include "protocol/model/records.hpp"
 
@@ -16,7 +17,6 @@
 #include <thread>
 
 namespace praetor::http::cli {
-namespace json = boost::json;
 namespace {
 
 constexpr watch_timing cli_watch_timing{.retry = std::chrono::seconds(5)};
@@ -91,10 +91,10 @@ api_response query_watched(const client::client& api, const watch_options& w,
   return client::to_api_response(api.call(asked));
 }
 
-int run_child(call& c, const child_options& how, const json::value& data,
+int run_child(call& c, const child_options& how, const std::string& input,
               modify_index index) {
   auto options = how;
-  options.input = compact(data) + "\n";
+  options.input = input + "\n";
   options.environment = {{"CONSUL_INDEX", std::to_string(index)}};
   auto started = child::start(options);
   if (!started)
@@ -111,7 +111,7 @@ int follow(call& c, client::client& api, const watch_options& w,
     if (job.failures > 0)
       c.refuse(job.name + ": " + job.last_error.text);
   });
-  std::optional<json::value> last;
+  watch_changes changes;
   while (!stop_requested()) {
     auto response = query_watched(api, w, watch.index());
     if (stop_requested())
@@ -119,11 +119,10 @@ int follow(call& c, client::client& api, const watch_options& w,
     auto data = read_watch_data(w, response);
     std::this_thread::sleep_for(data ? watch.on_success(response.index)
                                      : watch.on_failure(data.failure()));
-    // Changes of other data move the index, too; they start no command.
-    if (!data || (last && *last == *data))
+    auto input = data ? changes.next(w, *data) : std::nullopt;
+    if (!input)
       continue;
-    last = *data;
-    if (auto code = run_child(c, how, *data, response.index); code != 0)
+    if (auto code = run_child(c, how, *input, response.index); code != 0)
       return code;
   }
   return 0;

@@ -57,11 +57,16 @@ json::value with_definitions(const watch_query& w, json::value answer) {
   return answer;
 }
 
+// Consul's client drops one leading slash, so the prefix "/" means all keys.
+std::string watched_kv_path(const std::string& key) {
+  return "/v1/kv/" + key.substr(key.starts_with('/') ? 1 : 0);
+}
+
 watch_question unfiltered_question(const watch_query& w) {
   if (w.type == "key")
-    return {"/v1/kv/" + w.key, {}};
+    return {watched_kv_path(w.key), {}};
   if (w.type == "keyprefix")
-    return {"/v1/kv/" + w.prefix, {{"recurse", ""}}};
+    return {watched_kv_path(w.prefix), {{"recurse", ""}}};
   if (w.type == "services")
     return {"/v1/catalog/services", {}};
   if (w.type == "agent_service")

@@ -4,8 +4,10 @@ hear of every change, and a reload adds and removes them."""
 
 import json
 import signal
+import subprocess
 
-from node import contains, equal, main, Node, test, text64, until
+from node import (clean_environment, contains, equal, main, Node, test, text64,
+                  until)
 from peers import Web
 
 
@@ -61,6 +63,30 @@ def every_type(binary, home):
                        ("checks", '"CheckID":"service:web"'),
                        ("event", '"Name":"deploy"')):
         until(f"{kind} tells {part}", lambda: part in newest(kind))
+
+
+@test("the handlers of the agent and of the command get each event once")
+def events_once(binary, home):
+    node = Node(binary, config={"watches": [
+        {"type": "event", "args": script(home / "agent")}]}).start()
+
+    def runs(name):
+        return [[event["Name"] for event in json.loads(line)]
+                for line in lines(home / name)[:-1:2]]
+
+    with subprocess.Popen(
+            [binary, "watch", f"-http-addr={node.address}:8500", "-type=event",
+             "-shell=false", *script(home / "command")],
+            env=clean_environment()) as command:
+        try:
+            expected = [[]]
+            for name in ("v1", "v2", "v3"):
+                until(f"the runs {expected}",
+                      lambda: runs("agent") == runs("command") == expected)
+                node.put(f"/v1/event/fire/{name}")
+                expected.append([name])
+        finally:
+            command.kill()
 
 
 @test("a filter limits the data of a watch")

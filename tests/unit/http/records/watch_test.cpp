@@ -1,4 +1,5 @@
 #include "http/records/watch.hpp"
+#include "http/records/watch_changes.hpp"
 
 #include <boost/json.hpp>
 #include <doctest/doctest.h>
@@ -32,6 +33,44 @@ TEST_CASE("what has no checks is handed on as it is") {
   CHECK(data("nodes", R"([{"Node":"a"}])") == R"([{"Node":"a"}])");
   CHECK(data("checks", "null") == "null");
   CHECK(data("checks", "[5]") == "[5]");
+}
+
+TEST_CASE("a handler gets each event once") {
+  watch_query watch;
+  watch.type = "event";
+  watch_changes changes;
+  // Each character is the ID of an event.
+  auto delivered = [&](std::string_view listed) -> std::string {
+    boost::json::array events;
+    for (char id : listed)
+      events.push_back(boost::json::object{{"ID", std::string(1, id)}});
+    auto input = changes.next(watch, events);
+    if (!input)
+      return "no run";
+    std::string ids;
+    auto parsed = boost::json::parse(*input);
+    for (const auto& event : parsed.as_array())
+      ids += event.at("ID").as_string().front();
+    return ids;
+  };
+  CHECK(delivered("") == "");
+  CHECK(delivered("a") == "a");
+  CHECK(delivered("abc") == "bc");
+  CHECK(delivered("bc") == "no run");
+  CHECK(delivered("") == "no run"); // the agent has restarted
+  CHECK(delivered("ab") == "no run");
+  CHECK(delivered("abcd") == "d");
+  CHECK(delivered("xy") == "xy"); // the buffer has dropped the others
+}
+
+TEST_CASE("a watched key or prefix may begin with a slash") {
+  watch_query watch;
+  watch.type = "key";
+  watch.key = "/a/b";
+  CHECK(question_of(watch).path == "/v1/kv/a/b");
+  watch.type = "keyprefix";
+  watch.prefix = "/";
+  CHECK(question_of(watch).path == "/v1/kv/");
 }
 
 } // namespace watch_test
