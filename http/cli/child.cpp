@@ -10,7 +10,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -102,8 +101,8 @@ result<child> child::start(const child_options& options) {
     return fail(errc::io, "failed to start the child process: " + reason);
   }
   if (pid == 0) {
-    if (options.stops_with_parent)
-      ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+    if (options.before_exec)
+      options.before_exec();
     ::dup2(input, STDIN_FILENO);
     if (options.output_descriptor >= 0)
       ::dup2(options.output_descriptor, STDOUT_FILENO);

@@ -4,6 +4,7 @@
 
 #include "protocol/base/result.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -17,9 +18,10 @@ struct child_options {
   std::vector<std::pair<std::string, std::string>> environment; // added
   std::optional<std::string> input; // written to it; else ours or none
   bool pass_input = false;
-  bool stops_with_parent = false; // gets SIGTERM if this process is killed
-  int output_descriptor = -1;     // replaces its standard output, unless -1
-  int error_descriptor = -1;      // replaces its standard error, unless -1
+  /// Runs in the child process, before the command replaces it.
+  std::function<void()> before_exec;
+  int output_descriptor = -1; // replaces its standard output, unless -1
+  int error_descriptor = -1;  // replaces its standard error, unless -1
 };
 
 class child {

@@ -5,6 +5,7 @@
 #include "http/cli/lock_holder.hpp"
 #include "http/cli/process_tree.hpp"
 #include "http/cli/session.hpp"
+#include "http/cli/watchdog.hpp"
 
 #include <csignal>
 #include <ostream>
@@ -82,15 +83,13 @@ result<bool> acquire(lock_holder& wanted, const kept_session& session,
     span wait = block_for;
     if (timeout > span::zero())
       wait = std::min<span>(wait, timeout - used);
-    auto asked = clock::now();
     auto got = wanted.attempt(wait);
     if (stop_requested())
       return false;
     // After an outage, the command starts only once the session is renewed.
     if (!got || (*got && !is_expiring(session)))
       return got;
-    // An attempt that fails at once means that the key has a lock delay.
-    if (clock::now() - asked < child_poll)
+    if (*got)
       std::this_thread::sleep_for(std::min<span>(delay_pause, wait));
   }
   return false;
@@ -102,12 +101,14 @@ public:
   guard(lock_holder& held, std::int64_t retries)
       : held_(held), retries_(retries), thread_([this] { look(); }) {}
   ~guard() {
-    stopping_.store(true);
+    stop();
     thread_.join();
   }
   guard(const guard&) = delete;
   guard& operator=(const guard&) = delete;
 
+  /// Ends the thread after its current query, which a release wakes.
+  void stop() { stopping_.store(true); }
   bool lost() const { return lost_; }
   /// Once the lock is lost: the error that caused it, or empty.
   const std::string& failure() const { return failure_; }
@@ -142,23 +143,12 @@ private:
 
 /// Ends the child, gently and then not, and returns how it ended.
 std::string end(child& process, span grace) {
-  auto until = clock::now() + grace;
   process_tree tree(process.pid());
   // A child may know the signal that ended us, such as Ctrl-C's.
   if (stop_requested())
     process.send(stop_signal());
-  std::optional<std::string> ending;
-  do {
-    tree.terminate();
-    std::this_thread::sleep_for(child_poll);
-    tree.refresh();
-    if (!ending)
-      ending = process.ended();
-  } while (!(ending && tree.empty()) && clock::now() < until);
-  tree.kill();
-  if (ending)
-    return *ending;
-  process.send(SIGKILL);
+  tree.stop(grace);
+  process.send(SIGKILL); // the tree is empty if /proc is not mounted
   return process.wait();
 }
 
@@ -169,6 +159,8 @@ struct runner {
   std::string prefix;
   std::vector<std::string> words;
   bool is_cut_off = false; // the session could not be renewed
+  // Canceling its query takes up to a second, so it outlives the release.
+  std::optional<guard> monitor = std::nullopt;
 
   void note(const std::string& text) {
     if (options.verbose)
@@ -181,16 +173,18 @@ struct runner {
     child_options how;
     how.words = words;
     how.shell = options.shell;
-    how.stops_with_parent = true;
     how.pass_input = options.pass_stdin;
     how.environment = {{"CONSUL_LOCK_HELD", "true"}};
-    auto started = child::start(how);
+    auto watchdog = command_watchdog::start();
+    how.before_exec = [&] { (*watchdog)->enroll(); };
+    auto started =
+        watchdog ? child::start(how) : result<child>(watchdog.failure());
     int failed = options.child_exit_code ? 2 : 0;
     if (!started) {
       c.refuse("Error starting handler: " + started.failure().text);
       return failed;
     }
-    guard held(mine, options.monitor_retry);
+    const auto& held = monitor.emplace(mine, options.monitor_retry);
     while (!stop_requested() && !held.lost() && !session.lost() &&
            !is_cut_off) {
       if (auto ending = started->ended()) {
@@ -220,6 +214,8 @@ struct runner {
 
   /// Releases the lock, and deletes its key unless others wait for it.
   int give_back(lock_holder& mine, int code) {
+    if (monitor)
+      monitor->stop();
     if (is_cut_off)
       return code; // the requests could block indefinitely
     if (auto released = mine.release(); !released)
@@ -258,7 +254,9 @@ int run_locked(runner& r, const std::string& session_name) {
     return r.c.refuse("Lock acquisition failed: " + ours.failure().text);
   if (!*ours)
     return r.c.refuse("Shutdown triggered or timeout during lock acquisition");
-  return r.give_back(*wanted, r.run_child(*wanted, **session));
+  int code = r.give_back(*wanted, r.run_child(*wanted, **session));
+  r.monitor.reset();
+  return code;
 }
 
 } // namespace

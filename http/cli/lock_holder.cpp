@@ -5,6 +5,8 @@
 
 #include <boost/json.hpp>
 
+#include <utility>
+
 namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
@@ -23,20 +25,27 @@ public:
       : api_(api), key_(std::move(key)), session_(std::move(session)) {}
 
   result<bool> attempt(std::chrono::nanoseconds wait) override {
+    // A free key was refused: either another contender was faster, which has
+    // changed the key, or it has a lock delay, whose end wakes no query.
+    if (std::exchange(was_refused_, false))
+      wait = std::min<std::chrono::nanoseconds>(wait, delay_pause);
     auto seen = look_at(api_, key_, false, index_, wait, &stop_requested());
     if (!seen)
       return seen.failure();
-    index_.clear();
+    index_ = seen->index;
     if (!seen->keys.empty()) {
       const auto& now = seen->keys[0];
       if (now.flags != lock_flags)
         return fail(errc::conflict, "Existing key does not match lock use");
-      if (!now.holder.empty() && now.holder != session_) {
-        index_ = seen->index;
+      if (!now.holder.empty() && now.holder != session_)
         return false;
-      }
     }
-    return try_write(api_, "PUT", key_, "acquire", session_, lock_flags);
+    auto acquired =
+        try_write(api_, "PUT", key_, "acquire", session_, lock_flags);
+    was_refused_ = acquired && !*acquired;
+    if (!was_refused_)
+      index_.clear();
+    return acquired;
   }
 
   result<bool> still_ours(const std::atomic<bool>& stop) override {
@@ -70,6 +79,7 @@ private:
   std::string session_;
   std::string index_;   // attempts wait for a change after this
   std::string watched_; // as do looks at what is ours
+  bool was_refused_ = false;
 };
 
 /// The key of a semaphore: who holds a place, and how many places there are.
@@ -108,7 +118,7 @@ public:
                         &stop_requested());
     if (!seen)
       return seen.failure();
-    index_.clear();
+    index_ = seen->index;
     auto now = read(*seen);
     if (!now)
       return now.failure();
@@ -117,12 +127,13 @@ public:
                                       std::to_string(now->limit) + ", local: " +
                                       std::to_string(limit_) + ")");
     now->limit = limit_;
-    if (now->holders.size() >= limit_ && now->holders.count(session_) == 0) {
-      index_ = seen->index;
+    if (now->holders.size() >= limit_ && now->holders.count(session_) == 0)
       return false;
-    }
     now->holders[session_] = true;
-    return write(*now);
+    auto acquired = write(*now);
+    if (acquired && *acquired)
+      index_.clear();
+    return acquired;
   }
 
   result<bool> still_ours(const std::atomic<bool>& stop) override {
@@ -246,7 +257,8 @@ result<keys_seen> look_at(const client::client& api, const std::string& key,
   if (below)
     ask.query.emplace_back("recurse", "");
   if (!after.empty()) {
-    auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(wait);
+    // A wait of 0 would select the default of five minutes.
+    auto ms = std::chrono::ceil<std::chrono::milliseconds>(wait);
     ask.query.emplace_back("index", after);
     ask.query.emplace_back("wait", std::to_string(ms.count()) + "ms");
   }

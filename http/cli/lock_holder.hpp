@@ -20,8 +20,8 @@ class lock_holder {
 public:
   virtual ~lock_holder() = default;
 
-  /// One attempt: true once it is ours. Waits at most `wait` for a change if
-  /// it belongs to others.
+  /// One attempt: true once it is ours. After a failed attempt, it first waits
+  /// at most `wait` for a change, so the caller needs no pause.
   virtual result<bool> attempt(std::chrono::nanoseconds wait) = 0;
   /// Whether it is still ours; waits for a change after the first call.
   virtual result<bool> still_ours(const std::atomic<bool>& stop) = 0;

@@ -1,25 +1,31 @@
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <set>
 
 namespace praetor::http::cli {
 
-/// A process and its descendants. A shell that is terminated leaves its
-/// commands running, and a process group would detach them from the terminal.
+/// A process, the process group that it leads if any, and their descendants. A
+/// shell that is terminated leaves its commands running.
 class process_tree {
 public:
   explicit process_tree(int root);
 
-  /// Adds new descendants and drops the processes that have exited.
+  /// Spares the root a second SIGTERM, which many programs take as an order to
+  /// skip their cleanup.
+  void assume_root_terminated() { terminated_.insert(root_); }
+  /// Sends SIGTERM, and SIGKILL to the processes that remain after `grace`.
+  void stop(std::chrono::nanoseconds grace);
+
+private:
+  /// Adds new members and drops the processes that have exited.
   void refresh();
   /// Sends SIGTERM, once, to each process whose parent is not in the tree, so
   /// that a parent can stop its children in its own order.
   void terminate();
-  void kill() const;
-  bool empty() const { return parents_.empty(); }
 
-private:
+  int root_;
   std::map<int, int> parents_; // by process ID
   std::set<int> terminated_;
 };

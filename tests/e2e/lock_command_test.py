@@ -2,20 +2,23 @@
 """`praetor lock` never leaves its command running without the lock."""
 
 import contextlib
+import fcntl
+import os
 import signal
 import subprocess
+import termios
 
 from node import DEADLINE, Node, clean_environment, equal, main, test
 
 
 @contextlib.contextmanager
-def holding(node, *args):
+def holding(node, *args, **options):
     """Runs `lock` with a command that prints a line and then reads stdin."""
     with subprocess.Popen(
             [node.binary, "lock", f"-http-addr={node.address}:8500",
              "-pass-stdin", *args], env=clean_environment(SHELL="/bin/sh"),
             stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL) as lock:
+            stderr=subprocess.DEVNULL, **options) as lock:
         try:
             lock.stdout.readline()
             yield lock
@@ -35,9 +38,33 @@ def descendants(binary):
         lock.terminate()
         equal(lock.wait(DEADLINE), 0, "the exit code")
         until_commands_exit(lock)
-    with holding(node, "b", "echo; exec cat") as lock:
-        lock.send_signal(signal.SIGKILL)
+
+
+@test("the whole process group of the command ends after SIGKILL of lock")
+def killed(binary):
+    node = Node(binary).start()
+    # The first cat has lost its parent, and the second ignores SIGTERM.
+    command = "exec 3<&0; (cat <&3 &); (trap '' TERM; echo; cat); true"
+    with holding(node, "a", command, start_new_session=True) as lock:
+        lock.kill()
         until_commands_exit(lock)
+    with holding(node, "b", "echo; cat; true", start_new_session=True) as lock:
+        os.killpg(lock.pid, signal.SIGKILL)
+        until_commands_exit(lock)
+
+
+@test("a command can read the terminal, and ends after SIGKILL of lock")
+def terminal(binary):
+    node = Node(binary).start()
+    keyboard, device = os.openpty()
+    os.write(keyboard, b"typed\n")
+    command = "trap '' HUP; read line </dev/tty; (echo; exec cat); true"
+    with holding(node, "a", command, start_new_session=True, preexec_fn=lambda:
+                 fcntl.ioctl(device, termios.TIOCSCTTY, 0)) as lock:
+        lock.kill()
+        until_commands_exit(lock)
+    os.close(keyboard)
+    os.close(device)
 
 
 @test("lock kills its command when the agent freezes")

@@ -164,7 +164,6 @@ void snapshot_saver::take_turn() {
       static_cast<void>(lock->release()); // else it ends with the session
       return;
     }
-    wait(delay_pause); // a lock delay refuses at once
   }
 }
 
