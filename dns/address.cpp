@@ -45,4 +45,15 @@ std::optional<ip_address> parse_reverse(std::string_view name) {
   return address.unmapped();
 }
 
+bool is_above_reverse(std::string_view name) {
+  constexpr std::size_t v6_digits = 32;
+  if (name == "arpa")
+    return true;
+  std::string longer(name);
+  for (std::size_t added = 0; added < v6_digits; ++added)
+    if (parse_reverse(longer.insert(0, "0.")))
+      return true;
+  return false;
+}
+
 } // namespace praetor::dns

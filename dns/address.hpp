@@ -23,4 +23,7 @@ std::string format_hex(const ip_address& address);
 /// lower case.
 std::optional<ip_address> parse_reverse(std::string_view name);
 
+/// Whether the name, in lower case, is above the reverse name of some address.
+bool is_above_reverse(std::string_view name);
+
 } // namespace praetor::dns

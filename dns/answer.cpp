@@ -73,6 +73,19 @@ std::string catalogue_view::imported_virtual_ip(std::string_view,
   return {};
 }
 
+bool catalogue_view::has_peer(std::string_view) const {
+  return false;
+}
+
+std::vector<std::shared_ptr<const model::node>>
+catalogue_view::nodes_below(std::string_view, std::string_view) const {
+  return {};
+}
+
+bool catalogue_view::has_query_below(std::string_view) const {
+  return false;
+}
+
 bool catalogue_view::has_datacenter(std::string_view) const {
   return false;
 }
@@ -143,36 +156,23 @@ outcome responder::run() {
   reply_.extension = query_.extension;
   reply_.authoritative = true;
   reply_.recursion_available = rules_.has_recursors;
-  if (what.what == asked::kind::reverse)
-    return reverse(what);
-  switch (query_.type) {
-  case type::soa:
-  case type::ns:
-    apex();
-    return finish();
-  case type::axfr:
-    reply_.code = rcode::not_implemented;
-    return finish();
-  default:
-    break;
-  }
   part found{reply_.answers, reply_.additional};
-  pursuit asking;
-  asking.type = query_.type;
-  asking.owner = reply_.question_name;
-  look_up(what, asking, found);
+  if (what.what == asked::kind::reverse) {
+    look_up_reverse(what, found);
+  } else if (query_.type == type::axfr) {
+    found.code = rcode::not_implemented;
+  } else if (what.what == asked::kind::apex) {
+    look_up_apex(found);
+  } else {
+    look_up(what, {query_.type, reply_.question_name}, found);
+  }
   if (missing_.what != outcome::kind::drop)
     return std::move(missing_);
-  reply_.code = found.code;
-  if (found.may_cut)
-    cut(found);
-  if (found.needs_soa)
-    add_soa(reply_.authority);
   bool depends_on_subnet =
       what.what == asked::kind::prepared && found.code == rcode::no_error;
   if (depends_on_subnet && reply_.extension && reply_.extension->subnet)
     reply_.subnet_scope = reply_.extension->subnet->source_prefix;
-  return finish();
+  return finish(found);
 }
 
 outcome responder::refuse() {
@@ -186,12 +186,12 @@ outcome responder::refuse() {
 
 // A node's name goes before a service's, and one name is enough: a reverse
 // answer with several names confuses those who verify it.
-outcome responder::reverse(const asked& what) {
+void responder::look_up_reverse(const asked& what, part& out) {
   auto address = parse_reverse(what.name);
+  std::optional<span_ref> target;
   if (address && view_.has_leader()) {
     auto ip = format_address(*address);
     auto nodes = view_.nodes_at(ip);
-    std::optional<span_ref> target;
     if (!nodes.empty()) {
       target = keep_our_name(reply_, nodes.front()->name, "node",
                              rules_.datacenter, domain_);
@@ -199,40 +199,36 @@ outcome responder::reverse(const asked& what) {
       target = keep_our_name(reply_, services.front(), "service",
                              rules_.datacenter, domain_);
     }
-    if (target)
-      reply_.answers.push_back(
+  }
+  if (target) {
+    if (query_.type == type::ptr || query_.type == type::any)
+      out.answers.push_back(
           name_record(reply_.question_name, type::ptr, *target, 0));
+  } else if (rules_.has_recursors) {
+    missing_.what = outcome::kind::recurse;
+  } else if (!is_above_reverse(what.name)) {
+    // Without a leader the catalog may be incomplete.
+    out.code = view_.has_leader() ? rcode::name_error : rcode::server_failure;
   }
-  if (!reply_.answers.empty()) {
-    if (query_.type == type::soa)
-      add_soa(reply_.authority);
-    return finish();
-  }
-  if (rules_.has_recursors)
-    return refuse();
-  if (view_.has_leader()) {
-    reply_.code = rcode::name_error;
-    add_soa(reply_.authority);
-    return finish();
-  }
-  // The catalog may be incomplete, so the address may exist.
-  reply_.authoritative = false;
-  reply_.recursion_available = true;
-  reply_.code = rcode::server_failure;
-  return finish();
 }
 
-void responder::apex() {
-  if (query_.type == type::soa)
-    add_soa(reply_.answers);
-  add_name_servers(query_.type == type::soa ? reply_.authority : reply_.answers,
-                   reply_.additional);
+void responder::look_up_apex(part& out) {
+  bool is_any = query_.type == type::any;
+  if (query_.type == type::soa || is_any)
+    add_soa(out.answers);
+  else if (query_.type != type::ns)
+    return;
+  if (view_.has_leader())
+    add_name_servers(query_.type == type::soa ? reply_.authority : out.answers,
+                     out.additional);
+  else if (out.answers.empty())
+    out.code = rcode::server_failure;
 }
 
 void responder::add_name_servers(std::vector<record>& servers,
                                  std::vector<record>& glue) {
   auto zone = reply_.keep_name(domain_);
-  auto entries = view_.has_leader() ? view_.service(servers_service) : nullptr;
+  auto entries = view_.service(servers_service);
   if (!zone || !entries)
     return;
   std::vector<const model::node*> nodes;
@@ -261,7 +257,8 @@ void responder::add_name_servers(std::vector<record>& servers,
     asking.type = type::any;
     asking.owner = *target;
     asking.depth = 0; // glue is an address or nothing
-    add_node(*nodes[i], asking, origin_of({}), glue);
+    part addresses{glue, glue};
+    add_node(*nodes[i], asking, origin_of({}), addresses);
   }
 }
 
@@ -269,28 +266,15 @@ void responder::add_soa(std::vector<record>& section) {
   section.push_back(soa_record(reply_, rules_, domain_, view_.zone_serial()));
 }
 
-void responder::cut(part& found) {
-  bool was_cut = fit(reply_, via_, rules_);
-  if (was_cut && rules_.enable_truncate)
-    reply_.truncated = true;
-  if (reply_.answers.empty() && !reply_.truncated)
-    found.needs_soa = true;
-}
-
-outcome responder::finish() {
-  auto bytes = encode(reply_, !rules_.disable_compression);
-  auto limit = via_ == transport::tcp ? message_size_max : udp_payload_size_max;
-  if (bytes.size() > limit) {
-    // Only metadata without end gets here; the answer itself goes first.
-    reply_.additional.clear();
-    bytes = encode(reply_, true);
-  }
-  while (bytes.size() > limit) {
-    reply_.answers.resize(reply_.answers.size() / 2);
-    reply_.truncated = true;
-    bytes = encode(reply_, true);
-  }
-  return reply_with(std::move(bytes));
+outcome responder::finish(const part& found) {
+  reply_.code = found.code;
+  // Resolvers cache both kinds of negative answer by the SOA (RFC 2308).
+  bool has_no_data = found.code == rcode::no_error &&
+                     (reply_.answers.empty() || found.is_dead_end);
+  if (has_no_data || found.code == rcode::name_error)
+    add_soa(reply_.authority);
+  fit(reply_, via_, rules_, found.is_sample);
+  return reply_with(encode(reply_, !rules_.disable_compression));
 }
 
 } // namespace praetor::dns

@@ -110,6 +110,12 @@ public:
   imported_service(std::string_view peer, std::string_view name) const;
   virtual std::string imported_virtual_ip(std::string_view peer,
                                           std::string_view name) const;
+  virtual bool has_peer(std::string_view name) const;
+  // Names with dots make the names above them exist (RFC 8020). "a.b" is below
+  // "b". An empty `peer` selects the local catalog.
+  virtual std::vector<std::shared_ptr<const model::node>>
+  nodes_below(std::string_view peer, std::string_view name) const;
+  virtual bool has_query_below(std::string_view name) const;
   /// `ip` is as format_address() writes it.
   virtual std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const = 0;
@@ -142,9 +148,15 @@ struct supplement {
   /// The view of `datacenter`, when that was asked for.
   const catalogue_view* elsewhere = nullptr;
   std::string datacenter;
-  /// A recursor's reply to a query of type A for each host name of the outcome;
-  /// empty when no recursor answered.
+  /// The response to each of `outcome::queries`, by its name in
+  /// `outcome::names`; empty if none arrived.
   std::map<std::string, std::string, std::less<>> resolved;
+};
+
+/// Finds the addresses of a host name that an answer refers to.
+struct host_query {
+  std::string packet;
+  std::string datacenter; // that must answer it; empty: a recursor
 };
 
 struct outcome {
@@ -152,7 +164,7 @@ struct outcome {
     reply,    // send `bytes`
     drop,     // send nothing
     recurse,  // forward the packet to a recursor; the name is not ours
-    resolve,  // ask a recursor for the A records of `names`, then ask again
+    resolve,  // send `queries`, one for each of `names`, then ask again
     prepared, // execute the query `names[0]` for `datacenter`, then ask again
     elsewhere // fetch a view of `datacenter`, then ask again
   };
@@ -160,6 +172,7 @@ struct outcome {
   std::string bytes; // without the length that TCP puts before it
   std::vector<std::string> names;
   std::string datacenter; // empty: our own
+  std::vector<host_query> queries = {};
 };
 
 /// `chance` advances only with a reply, so that calling again is repeatable.

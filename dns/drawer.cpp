@@ -45,6 +45,32 @@ bool has_all_tags(const model::service& service, std::string_view labels) {
   return false;
 }
 
+// Whether `labels` are the end of a longer name that selects the service: the
+// last labels of a tag, and with `multiple_tags` further tags after them.
+bool has_tag_below(const model::service& service, std::string_view labels,
+                   bool multiple_tags) {
+  for (std::string_view tag : service.tags) {
+    for (auto dot = tag.find('.'); dot != tag.npos; dot = tag.find('.')) {
+      tag.remove_prefix(dot + 1);
+      if (!equals_ignoring_case(tag, labels.substr(0, tag.size())))
+        continue;
+      auto rest = labels.substr(tag.size());
+      if (rest.empty() || (multiple_tags && rest.size() > 1 && rest[0] == '.' &&
+                           has_all_tags(service, rest.substr(1))))
+        return true;
+    }
+  }
+  return false;
+}
+
+bool matches_tags(const model::service& service, const instance_set& set,
+                  bool multiple_tags) {
+  if (set.is_tag_partial)
+    return has_tag_below(service, set.tag, multiple_tags);
+  return has_tag(service, set.tag) ||
+         (multiple_tags && has_all_tags(service, set.tag));
+}
+
 } // namespace
 
 std::uint32_t lazy_shuffle::number_at(std::size_t position) const {
@@ -74,8 +100,8 @@ std::size_t lazy_shuffle::draw(std::size_t end, prng& chance) {
 }
 
 bool drawer::is_usable(const model::service_entry& entry) const {
-  if (!set_.tag.empty() && !has_tag(*entry.service, set_.tag) &&
-      !(rules_.multiple_tags && has_all_tags(*entry.service, set_.tag)))
+  if (!set_.tag.empty() &&
+      !matches_tags(*entry.service, set_, rules_.multiple_tags))
     return false;
   if (set_.filter && !set_.filter->admits(entry))
     return false;
@@ -99,6 +125,7 @@ std::string drawer::selection_key() const {
   byte_writer fields(key);
   fields.bytes(model::fold(response_.at(question_.owner)));
   fields.bytes(set_.tag);
+  fields.boolean(set_.is_tag_partial);
   fields.bytes(set_.port_name);
   fields.varint(question_.type);
   fields.boolean(rules_.only_passing);

@@ -190,12 +190,19 @@ std::optional<span_ref> keep_node_name(reply& into, const model::node& node,
                        std::string(from.peer) + ".peer", domain);
 }
 
+// The chain that a host name leads to is as short-lived as the service.
+void adopt_chain(std::vector<record>& chain, std::uint32_t ttl) {
+  std::erase_if(chain, [](const auto& link) { return link.type == type::txt; });
+  for (auto& link : chain)
+    link.ttl = ttl;
+}
+
 } // namespace
 
 bool responder::add_instances(const instance_set& set, const pursuit& asking,
                               part& out) {
-  if (!asking.is_nested) {
-    out.may_cut = true;
+  if (!asking.referrer) {
+    out.is_sample = true;
     auto limit = room_of(reply_, via_, rules_);
     return asking.type == type::srv ? add_services(set, asking, limit, out)
                                     : add_addresses(set, asking, limit, out);
@@ -203,13 +210,25 @@ bool responder::add_instances(const instance_set& set, const pursuit& asking,
   // Our own question is one by UDP without EDNS.
   room limit;
   limit.answers = static_cast<std::size_t>(
-      std::clamp(rules_.udp_answer_limit, 0, plain_udp_answers_max));
+      std::clamp(rules_.udp_answer_limit, 1, plain_udp_answers_max));
   limit.bytes = plain_udp_size_max;
   limit.compress = !rules_.disable_compression;
   bool is_any = add_addresses(set, asking, limit, out);
-  if (out.answers.size() > limit.answers)
+  if (out.answers.size() > limit.answers &&
+      out.answers.front().type != type::cname)
     out.answers.resize(limit.answers);
   return is_any;
+}
+
+bool responder::has_instance(const instance_set& set, const pursuit& asking) {
+  // Type 0 is reserved, so no response uses this cached selection.
+  pursuit probe{0, asking.owner};
+  drawer instances(set, probe, reply_, rules_, chance_,
+                   [](selection& selected) {
+                     if (!selected.candidates.empty())
+                       selected.candidates.resize(1);
+                   });
+  return instances.next(0) != nullptr;
 }
 
 bool responder::add_addresses(const instance_set& set, const pursuit& asking,
@@ -253,7 +272,6 @@ bool responder::add_addresses(const instance_set& set, const pursuit& asking,
   return is_any;
 }
 
-// The chain that a host name leads to is as short-lived as the service.
 void responder::add_alias(std::string_view host, const instance_set& set,
                           const pursuit& asking, part& out) {
   auto target = reply_.keep_name(host);
@@ -261,12 +279,8 @@ void responder::add_alias(std::string_view host, const instance_set& set,
     return;
   out.answers.push_back(
       name_record(asking.owner, type::cname, *target, set.ttl));
-  for (auto& one : follow(host, asking.depth)) {
-    if (one.type == type::txt)
-      continue;
-    one.ttl = set.ttl;
-    out.answers.push_back(one);
-  }
+  follow(*target, asking, out);
+  adopt_chain(out.answers, set.ttl);
 }
 
 bool responder::add_services(const instance_set& set, const pursuit& asking,
@@ -326,12 +340,11 @@ bool responder::add_service(const model::service_entry& entry, int port,
   if (at.ip) {
     out.additional.push_back(address_record(*target, *at.ip, set.ttl));
   } else {
-    for (auto& one : follow(at.host, asking.depth)) {
-      if (one.type == type::txt)
-        continue;
-      one.ttl = set.ttl;
-      out.additional.push_back(one);
-    }
+    std::vector<record> chain;
+    part addresses{chain, chain};
+    follow(*target, asking, addresses);
+    adopt_chain(chain, set.ttl);
+    out.additional.insert(out.additional.end(), chain.begin(), chain.end());
   }
   made.extra_count =
       static_cast<std::uint32_t>(out.additional.size()) - made.extra_begin;

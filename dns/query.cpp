@@ -131,18 +131,22 @@ asked parse_parts(asked::kind what, const label_list& labels, std::size_t count,
                   std::size_t rest, std::size_t end) {
   asked out;
   out.what = asked::kind::unknown;
-  if (count == 0)
-    return out;
   if (what == asked::kind::address) {
-    if (count != 1)
+    if (count > 1)
       return out;
-    out.name = labels.text(0, 1);
-    out.what = what;
+    out.name = labels.text(0, count);
+    out.what = count == 0 ? asked::kind::branch : what;
     return out;
   }
   if (!read_qualifiers(out, labels, rest, end) ||
       (!out.peer.empty() && !can_be_imported(what)))
     return out;
+  if (count == 0) {
+    out.what = asked::kind::branch;
+    // Only virtual IPs are found under the bare name of a peer.
+    out.is_ambiguous &= what == asked::kind::virtual_ip;
+    return out;
+  }
   out.what = what;
   if (what == asked::kind::service)
     fill_service(out, labels, count);
@@ -158,18 +162,39 @@ asked parse_parts(asked::kind what, const label_list& labels, std::size_t count,
   return out;
 }
 
+/// Parses a name that consists of qualifiers, or of their last labels.
+asked parse_qualifiers(const label_list& labels, std::size_t end) {
+  auto first = labels.label(0);
+  bool begins_with_keyword =
+      end % 2 == 1 && (first == "dc" || first == "peer" || first == "port");
+  asked out;
+  bool is_valid =
+      read_qualifiers(out, labels, begins_with_keyword ? 1 : 0, end);
+  out.what = is_valid ? asked::kind::branch : asked::kind::unknown;
+  return out;
+}
+
 /// The zone begins at label `end`.
 asked parse_in_zone(const label_list& labels, std::size_t end,
                     std::uint16_t question_type) {
+  asked out;
+  out.what = asked::kind::apex;
+  if (end == 0)
+    return out;
+  std::size_t srv_labels = 0; // up to the last one with an underscore
   for (std::size_t i = end; i-- > 0;) {
     auto what = kind_of(labels.label(i));
     if (what != asked::kind::unknown)
       return parse_parts(what, labels, i, i + 1, end);
-    if (question_type == type::srv && labels.label(i).starts_with('_'))
-      return parse_parts(asked::kind::service, labels, i + 1, i + 1, end);
+    if (srv_labels == 0 && labels.label(i).starts_with('_'))
+      srv_labels = i + 1;
+    if (srv_labels > 0 && question_type == type::srv)
+      break;
   }
-  asked out;
-  out.what = asked::kind::unknown;
+  if (srv_labels == 0)
+    return parse_qualifiers(labels, end);
+  out = parse_parts(asked::kind::service, labels, srv_labels, srv_labels, end);
+  out.lacks_type = question_type != type::srv;
   return out;
 }
 

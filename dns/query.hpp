@@ -21,6 +21,8 @@ struct asked {
     outside,    // in none of our zones
     reverse,    // under arpa
     unknown,    // in a zone, but of none of the forms below
+    apex,       // the zone itself
+    branch,     // has only names below it, such as "service.dc1" or "dc1.dc"
     service,    // [TAG.]NAME.service
     connect,    // NAME.connect: proxies of the service
     ingress,    // NAME.ingress: gateways of the service
@@ -42,10 +44,12 @@ struct asked {
   std::string peer; // empty: the local catalog
   /// The datacenter lacks the label "dc", so it may be the name of a peer.
   bool is_ambiguous = false;
+  /// Without the label "service", a name has only SRV records (RFC 2782), and
+  /// the query is of another type.
+  bool lacks_type = false;
 };
 
-/// Parses the name of a query. The type matters only for SRV, whose names may
-/// omit the label "service" (RFC 2782).
+/// Parses the name of a query.
 asked parse_question(const wire_name& name, std::uint16_t question_type,
                      const zones& ours);
 

@@ -19,31 +19,36 @@ constexpr std::size_t character_string_max = 255;
 /// Metadata beyond this is no text for DNS; the catalogue allows 512.
 constexpr std::size_t metadata_size_max = 4096;
 
-/// Which of an address and its tagged relatives to use. An empty argument is
-/// an absent one.
-std::string_view choose(std::uint16_t type, std::string_view plain,
-                        std::string_view v4, std::string_view v6) {
-  if (type != type::a && !v6.empty())
-    return v6;
-  if (type != type::aaaa && !v4.empty())
-    return v4;
-  return plain;
+std::string_view address_in(const std::string& tagged) {
+  return tagged;
 }
 
-template <class Map, class Get>
-std::string_view choose_tagged(std::uint16_t type, std::string_view plain,
-                               const Map& tagged, bool use_wan, Get get) {
+std::string_view address_in(const model::service_address& tagged) {
+  return tagged.address;
+}
+
+/// The tagged address that serves a query best; null: the plain address.
+template <class Owner>
+auto* choose_tagged(const Owner& owner, std::uint16_t type, bool use_wan) {
+  const auto& tagged = owner.tagged_addresses;
+  decltype(&tagged->begin()->second) none = nullptr;
   if (!tagged || tagged->empty())
-    return plain;
-  auto find = [&](const char* key) -> std::string_view {
+    return none;
+  auto find = [&](const char* key) {
     auto found = tagged->find(key);
-    return found == tagged->end() ? std::string_view{} : get(found->second);
+    return found == tagged->end() || address_in(found->second).empty()
+               ? none
+               : &found->second;
   };
-  if (!use_wan)
-    return choose(type, plain, find("lan_ipv4"), find("lan_ipv6"));
-  auto wan = find("wan");
-  return choose(type, wan.empty() ? plain : wan, find("wan_ipv4"),
-                find("wan_ipv6"));
+  auto* wan = use_wan ? find("wan") : none;
+  for (auto* family :
+       {type == type::a ? none : find(use_wan ? "wan_ipv6" : "lan_ipv6"),
+        type == type::aaaa ? none : find(use_wan ? "wan_ipv4" : "lan_ipv4")})
+    // Agents fill the tags of a family with the plain address by default, which
+    // must not hide an explicit "wan".
+    if (family && !(wan && address_in(*family) == owner.address))
+      return family;
+  return wan;
 }
 
 void put_u16(record& out, unsigned x) {
@@ -154,37 +159,79 @@ std::size_t surely_fitting(const reply& message,
   return count;
 }
 
+/// The number of answers up to the end of their chain of CNAME records.
+std::size_t chain_length(const std::vector<record>& answers) {
+  if (answers.empty() || answers.front().type != type::cname)
+    return 0;
+  auto last = std::find_if(answers.rbegin(), answers.rend(),
+                           [](auto& link) { return link.type == type::cname; });
+  return static_cast<std::size_t>(answers.rend() - last);
+}
+
+bool fits_into(const reply& message, const room& limit) {
+  if (size_bound(message, limit.compress) <= limit.bytes)
+    return true;
+  // The OPT record is accounted for by the room.
+  auto size = encode(message, limit.compress).size();
+  return size - extension_size(message) <= limit.bytes;
+}
+
+/// Leaves as many of the first `count` answers as fit, but at least one.
+void drop_last_answers(reply& message, std::size_t count, const room& limit) {
+  auto answers = std::move(message.answers);
+  auto additional = std::move(message.additional);
+  auto try_count = [&](std::size_t n) {
+    keep_answers(message, answers, additional, n);
+    return fits_into(message, limit);
+  };
+  // The first guess is nearly always one short of the first that does not fit.
+  std::size_t low = std::min<std::size_t>(count, 1), high = count;
+  low =
+      std::max(low, surely_fitting(message, answers, additional, count, limit));
+  if (low < high && !try_count(low + 1))
+    high = low;
+  while (low < high) {
+    auto middle = low + (high - low + 1) / 2;
+    if (try_count(middle))
+      low = middle;
+    else
+      high = middle - 1;
+  }
+  keep_answers(message, answers, additional, low);
+}
+
 } // namespace
 
 std::string_view address_of(const model::node& node, std::uint16_t type,
                             bool use_wan) {
-  return choose_tagged(
-      type, node.address, node.tagged_addresses, use_wan,
-      [](const std::string& x) { return std::string_view(x); });
+  const auto* tagged = choose_tagged(node, type, use_wan);
+  return tagged ? *tagged : node.address;
 }
 
 std::string_view address_of(const model::service& service, std::uint16_t type,
                             bool use_wan) {
-  return choose_tagged(type, service.address, service.tagged_addresses, use_wan,
-                       [](const model::service_address& x) {
-                         return std::string_view(x.address);
-                       });
+  const auto* tagged = choose_tagged(service, type, use_wan);
+  return tagged ? tagged->address : service.address;
 }
 
 int port_of(const model::service& service, bool use_wan) {
-  if (use_wan && service.tagged_addresses) {
-    auto found = service.tagged_addresses->find("wan");
-    if (found != service.tagged_addresses->end() && found->second.port != 0)
-      return found->second.port;
-  }
-  return service.port;
+  if (!use_wan || !service.tagged_addresses)
+    return service.port;
+  const auto* tagged = choose_tagged(service, type::srv, true);
+  bool is_default = tagged && tagged->address == service.address &&
+                    tagged->port == service.port;
+  if (tagged && tagged->port != 0 && !is_default)
+    return tagged->port;
+  auto wan = service.tagged_addresses->find("wan");
+  bool has_port =
+      wan != service.tagged_addresses->end() && wan->second.port != 0;
+  return has_port ? wan->second.port : service.port;
 }
 
 bool wants(std::uint16_t type, const ip_address& address) {
   switch (type) {
   case type::any:
   case type::srv:
-  case type::ns:
   case type::txt:
     return true;
   case type::a:
@@ -335,44 +382,33 @@ room room_of(const reply& message, transport via, const settings& rules) {
   return out;
 }
 
-bool fit(reply& message, transport via, const settings& rules) {
+void fit(reply& message, transport via, const settings& rules, bool is_sample) {
   auto limit = room_of(message, via, rules);
-  auto made = message.answers.size();
-  bool too_many = made > limit.answers;
-  if (too_many && via == transport::udp)
-    limit.compress = false; // such clients' resolvers may unpack it
-  auto fits = [&] {
-    if (size_bound(message, limit.compress) <= limit.bytes)
-      return true;
-    // The OPT record is accounted for by the room.
-    auto size = encode(message, limit.compress).size();
-    return size - extension_size(message) <= limit.bytes;
-  };
-  if (!too_many && fits())
-    return false;
-  auto answers = std::move(message.answers);
-  auto additional = std::move(message.additional);
-  auto count = std::min(made, limit.answers);
-  auto try_count = [&](std::size_t n) {
-    keep_answers(message, answers, additional, n);
-    return fits();
-  };
-  // One answer goes out however large it is. The first guess is nearly always
-  // one short of the first that does not fit.
-  std::size_t low = std::min<std::size_t>(count, 1), high = count;
-  low =
-      std::max(low, surely_fitting(message, answers, additional, count, limit));
-  if (low < high && !try_count(low + 1))
-    high = low;
-  while (low < high) {
-    auto middle = low + (high - low + 1) / 2;
-    if (try_count(middle))
-      low = middle;
-    else
-      high = middle - 1;
+  auto found = message.answers.size();
+  auto aliases = chain_length(message.answers);
+  auto allowed =
+      is_sample ? aliases + std::min(found - aliases, limit.answers) : found;
+  if (allowed == found && fits_into(message, limit))
+    return;
+  auto search_limit = limit;
+  if (allowed < found && aliases == 0 && via == transport::udp)
+    search_limit.compress = false; // such clients' resolvers may unpack it
+  drop_last_answers(message, allowed, search_limit);
+  // The search has not measured a single answer, nor the authority section.
+  bool is_measured = message.answers.size() > 1 && message.authority.empty();
+  if (!is_measured && !fits_into(message, limit)) {
+    message.additional.clear();
+    if (!fits_into(message, limit)) {
+      message.answers.clear();
+      message.authority.clear();
+      message.truncated = true;
+    }
   }
-  keep_answers(message, answers, additional, low);
-  return low < made;
+  auto required = is_sample && !rules.enable_truncate
+                      ? std::min(found, aliases + 1)
+                      : found;
+  if (message.answers.size() < required)
+    message.truncated = true;
 }
 
 } // namespace praetor::dns

@@ -26,6 +26,7 @@ std::string_view address_of(const model::node& node, std::uint16_t type,
                             bool use_wan);
 std::string_view address_of(const model::service& service, std::uint16_t type,
                             bool use_wan);
+/// The port that belongs to the address of an SRV record.
 int port_of(const model::service& service, bool use_wan);
 
 /// Whether a query of this type wants an address of this family.
@@ -58,10 +59,11 @@ int weight_of(const model::service_entry& entry);
 /// Seconds, as records carry them.
 std::uint32_t ttl_seconds(span ttl);
 
-/// Keeps the reply within what the client can take: first the count of
-/// answers, then the size. Cuts whole records, with the additional records
-/// that belong to them. True when an answer was cut.
-bool fit(reply& message, transport via, const settings& rules);
+/// Keeps the reply within what the client can take. It drops whole records, the
+/// additional ones first, and sets TC if the rest is not a valid answer (RFC
+/// 2181, section 9). A sample is valid with its CNAME records and one more, and
+/// is also limited in number.
+void fit(reply& message, transport via, const settings& rules, bool is_sample);
 
 /// How many answers and bytes fit() will leave at most. What is beyond need
 /// not be made.

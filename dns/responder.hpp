@@ -11,7 +11,7 @@
 namespace praetor::dns {
 
 /// How many host names inside our zones are followed one after another.
-inline constexpr int follow_depth_max = 3;
+inline constexpr int follow_depth_max = 8;
 
 /// One look-up: of the client's question, or of a host name inside our zones
 /// that an answer refers to.
@@ -19,17 +19,20 @@ struct pursuit {
   std::uint16_t type = 0;
   span_ref owner;
   int depth = follow_depth_max;
-  bool is_nested = false;
+  /// The look-up whose answer refers to this name; null for the question.
+  const pursuit* referrer = nullptr;
 };
 
 /// Where the records of a pursuit go and what became of it.
 struct part {
   std::vector<record>& answers;
   std::vector<record>& additional;
+  /// With a chain of CNAME records, that of its last name (RFC 6604).
   rcode code = rcode::no_error;
-  bool needs_soa = false;
-  /// The answers are many and alike: they may be cut to the client's size.
-  bool may_cut = false;
+  /// The last name of a chain has no records of the requested type.
+  bool is_dead_end = false;
+  /// The answers are instances, of which any subset is a valid answer.
+  bool is_sample = false;
 };
 
 /// Instances to answer with.
@@ -43,6 +46,8 @@ struct instance_set {
   std::string_view port_name = {}; // for SRV records; empty: the default port
   const instance_filter* filter = nullptr;
   selection_cache* selections = nullptr;
+  /// Selects the instances under longer names: "2" matches the tag "v1.2".
+  bool is_tag_partial = false;
 };
 
 class responder {
@@ -58,16 +63,18 @@ private:
   // answer.cpp
   zones ours() const { return {rules_.domain, rules_.alt_domain}; }
   outcome refuse();
-  outcome reverse(const asked& what);
-  void apex();
+  void look_up_reverse(const asked& what, part& out);
+  void look_up_apex(part& out);
   void add_name_servers(std::vector<record>& servers,
                         std::vector<record>& glue);
   void add_soa(std::vector<record>& section);
-  void cut(part& found);
-  outcome finish();
+  /// Decides the status, the authority section and the truncation of every
+  /// response for which we are the authority.
+  outcome finish(const part& found);
 
   // lookup.cpp
   void look_up(const asked& what, const pursuit& asking, part& out);
+  void look_up_branch(const asked& what, part& out);
   void look_up_service(const asked& what, const pursuit& asking, part& out);
   void look_up_node(const asked& what, const pursuit& asking, part& out);
   void look_up_prepared(const asked& what, const pursuit& asking, part& out);
@@ -76,17 +83,23 @@ private:
                           part& out);
   void look_up_address(const asked& what, const pursuit& asking, part& out);
   void add_node(const model::node& node, const pursuit& asking,
-                const origin& from, std::vector<record>& out);
+                const origin& from, part& out);
   /// The catalogue to look in, or null and the outcome set.
   const catalogue_view* catalogue_of(std::string_view datacenter, part& out);
   origin origin_of(std::string_view datacenter) const;
-  /// The records that a host name leads to, as far as they are known.
-  std::vector<record> follow(std::string_view host, int depth);
+  bool is_local(std::string_view datacenter) const;
+  /// Appends the records that a host name leads to, as far as they are known.
+  void follow(span_ref target, const pursuit& asking, part& out);
+  /// Follows a name that a recursor or another datacenter must resolve.
+  void follow_remotely(const std::string& host, const std::string& datacenter,
+                       const pursuit& asking, part& out);
+  bool is_above_other_zone(span_ref name) const;
   static void unknown_name(part& out);
 
   // instances.cpp
   /// False when no instance may be shown.
   bool add_instances(const instance_set& set, const pursuit& asking, part& out);
+  bool has_instance(const instance_set& set, const pursuit& asking);
   bool add_addresses(const instance_set& set, const pursuit& asking,
                      const room& limit, part& out);
   bool add_services(const instance_set& set, const pursuit& asking,

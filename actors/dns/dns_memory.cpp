@@ -1,5 +1,6 @@
 #include "actors/dns/dns_memory.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/bytes.hpp"
 #include "storage/state/peering/table.hpp"
 
@@ -28,6 +29,17 @@ model::entry_list build_dns_list(const storage::state& state, dns_list kind,
   auto answer =
       storage::evaluate(state, gateway_list_query(kind, source.service));
   return std::get<model::entry_list>(std::move(answer.records));
+}
+
+bool has_dotless_name(const auto& record) {
+  return record->name.find('.') == std::string::npos;
+}
+
+bool is_name_below(std::string_view name, std::string_view ancestor) {
+  return name.size() > ancestor.size() &&
+         name[name.size() - ancestor.size() - 1] == '.' &&
+         equals_ignoring_case(name.substr(name.size() - ancestor.size()),
+                              ancestor);
 }
 
 } // namespace
@@ -109,6 +121,42 @@ dns_memory::instances(const storage::state& state, std::string_view name,
     drop_outdated(state);
   return services_.emplace(std::move(key), std::move(list))
       .first->second.entries;
+}
+
+model::node_list dns_memory::nodes_below(const storage::state& state,
+                                         std::string_view peer,
+                                         std::string_view name) {
+  model::node_list nodes;
+  auto collect = [&](const model::node_list& candidates) {
+    for (const auto& node : candidates)
+      if (is_name_below(node->name, name))
+        nodes.push_back(node);
+  };
+  if (!peer.empty()) {
+    collect(storage::catalog_of(state, peer).nodes());
+    return nodes;
+  }
+  auto changed = std::max(state.catalog.nodes_changed(), state.restored);
+  if (dotted_nodes_.changed != changed) {
+    dotted_nodes_ = {changed, state.catalog.nodes()};
+    std::erase_if(dotted_nodes_.records,
+                  [](const auto& node) { return has_dotless_name(node); });
+  }
+  collect(dotted_nodes_.records);
+  return nodes;
+}
+
+bool dns_memory::has_query_below(const storage::state& state,
+                                 std::string_view name) {
+  auto changed = std::max(state.queries.changed(), state.restored);
+  if (dotted_queries_.changed != changed) {
+    dotted_queries_ = {changed, state.queries.all()};
+    std::erase_if(dotted_queries_.records,
+                  [](const auto& query) { return has_dotless_name(query); });
+  }
+  return std::ranges::any_of(dotted_queries_.records, [&](const auto& query) {
+    return is_name_below(query->name, name);
+  });
 }
 
 } // namespace praetor::actors

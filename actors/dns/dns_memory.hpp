@@ -36,6 +36,10 @@ public:
   std::shared_ptr<const dns::service_entries>
   instances(const storage::state& state, std::string_view service,
             std::string_view peer = {}, dns_list kind = dns_list::instances);
+  /// The nodes whose names end with a dot and `name`.
+  model::node_list nodes_below(const storage::state& state,
+                               std::string_view peer, std::string_view name);
+  bool has_query_below(const storage::state& state, std::string_view name);
   dns::selection_cache& selections() { return selections_; }
 
 private:
@@ -47,6 +51,14 @@ private:
     std::shared_ptr<dns::service_entries> entries = {};
   };
 
+  /// The records with a dot in their name, so that a lookup of an unknown name
+  /// does not walk the whole table.
+  template <class List>
+  struct dotted_records {
+    modify_index changed = 0;
+    List records;
+  };
+
   static modify_index version_in(const storage::state& state,
                                  const cached_service& list);
   /// Returns false if the list must be built again.
@@ -56,6 +68,8 @@ private:
   std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
   std::unordered_map<std::string, cached_service> services_;
+  dotted_records<model::node_list> dotted_nodes_;
+  dotted_records<model::prepared_list> dotted_queries_;
   dns::selection_cache selections_;
   std::size_t next_sweep_size_ = 0;
   std::function<std::uint32_t()> now_;

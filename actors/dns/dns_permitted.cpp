@@ -63,6 +63,23 @@ std::string permitted_view::imported_virtual_ip(std::string_view peer,
              : std::string();
 }
 
+bool permitted_view::has_peer(std::string_view name) const {
+  return (may_read_imports(*who_, model::resource::node) ||
+          may_read_imports(*who_, model::resource::service)) &&
+         all_.has_peer(name);
+}
+
+std::vector<std::shared_ptr<const model::node>>
+permitted_view::nodes_below(std::string_view peer,
+                            std::string_view name) const {
+  auto nodes = all_.nodes_below(peer, name);
+  std::erase_if(nodes, [&](const auto& node) {
+    return peer.empty() ? !may(model::resource::node, node->name)
+                        : !may_read_imports(*who_, model::resource::node);
+  });
+  return nodes;
+}
+
 std::vector<std::shared_ptr<const model::node>>
 permitted_view::nodes_at(std::string_view ip) const {
   auto found = all_.nodes_at(ip);

@@ -25,6 +25,13 @@ public:
   imported_service(std::string_view peer, std::string_view name) const override;
   std::string imported_virtual_ip(std::string_view peer,
                                   std::string_view name) const override;
+  bool has_peer(std::string_view name) const override;
+  std::vector<std::shared_ptr<const model::node>>
+  nodes_below(std::string_view peer, std::string_view name) const override;
+  // Executing a query by its name requires no permission.
+  bool has_query_below(std::string_view name) const override {
+    return all_.has_query_below(name);
+  }
   std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;

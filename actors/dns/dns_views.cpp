@@ -1,5 +1,6 @@
 #include "actors/dns/dns_views.hpp"
 
+#include "actors/dns/dns_aliases.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/transport/reply_parts.hpp"
@@ -120,7 +121,7 @@ bool repeat_last_reply(dns_responder_ptr self, const dns_question& question,
                                         state.help.freshness->cache_max_age)
                      : std::nullopt;
   if (reply)
-    question.from->send(*reply);
+    relay_response(state, question, *reply);
   return reply.has_value();
 }
 
@@ -140,7 +141,7 @@ void forward_dns_query(dns_responder_ptr self, const dns_question& question,
                                  question.client,
                                  self->state.rules->weighted_order);
         if (!reply.bytes.empty())
-          question.from->send(reply.bytes);
+          relay_response(self->state, question, reply.bytes);
         else if (!repeat_last_reply(self, question, token))
           send_servfail(self, question);
       };

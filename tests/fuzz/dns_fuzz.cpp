@@ -3,6 +3,7 @@
 // what the client can take. The bytes also serve as the resolver's files.
 
 #include "dns/answer.hpp"
+#include "dns/completion.hpp"
 #include "dns/local_names.hpp"
 #include "dns/message.hpp"
 #include "dns/recursion.hpp"
@@ -91,6 +92,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   more.datacenter = "dc2";
   more.resolved["a.b.c"] = bytes;
   run(bytes, transport::udp, rules, more);
+  auto query = make_address_query("x.node.consul");
+  if (!query_for_chain_end(query, bytes, rules).empty())
+    check_legible(complete_chain(query, transport::udp, rules, bytes, bytes));
   if (auto ip = parse_address(bytes))
     PRAETOR_ASSERT(parse_address(format_address(*ip)) == ip);
   (void)decode_srv_response(bytes);

@@ -3,6 +3,7 @@
 
 #include "dns/answer.hpp"
 
+#include "dns/completion.hpp"
 #include "tests/unit/dns/fake_catalogue.hpp"
 #include "tests/unit/dns/packets.hpp"
 
@@ -123,7 +124,7 @@ TEST_CASE("TCP carries what fits into sixteen bits of length") {
   CHECK(got.answers.size() == 2000);
 }
 
-TEST_CASE("an answer that is too long on its own is sent all the same") {
+TEST_CASE("a long name leaves room for one answer") {
   crowd c(1);
   std::string label(63, 'x');
   auto tag = label + "." + label + "." + label;
@@ -300,6 +301,134 @@ TEST_CASE("names that no label can hold are left out") {
   CHECK(read(c.bytes("odd.service.consul", type::srv, 0)).answers.empty());
   CHECK(read(c.bytes("odd.service.consul", type::a, 0)).answers.size() == 1);
   CHECK(read(c.bytes("host.node.consul", type::a, 0)).answers.empty());
+}
+
+/// A recursor's response: a chain from "ext.test", and then addresses.
+std::string chain_response(int links, std::size_t label_size, int addresses) {
+  query_message query;
+  REQUIRE(decode_query(make_query("ext.test", type::a), query) ==
+          decoded::query);
+  reply upstream(query);
+  record link;
+  link.target = upstream.question_name;
+  for (int i = 0; i < links; ++i) {
+    link.owner = link.target;
+    link.type = type::cname;
+    link.target =
+        *upstream.keep_name(std::string(label_size, char('a' + i)) + ".test");
+    upstream.answers.push_back(link);
+  }
+  record address;
+  address.owner = link.target;
+  address.type = type::a;
+  address.fixed_size = 4;
+  for (int i = 0; i < addresses; ++i) {
+    address.fixed = {192, 0, 2, static_cast<std::uint8_t>(i)};
+    upstream.answers.push_back(address);
+  }
+  return encode(upstream, true);
+}
+
+TEST_CASE("a chain of CNAME records keeps an address, or has TC") {
+  crowd c(1);
+  c.rules.has_recursors = true;
+  c.catalogue.add_node("ext", "ext.test");
+  c.catalogue.add("ext", "shop", 80);
+  supplement more;
+  auto ask = [&](const char* name, unsigned type, transport via) {
+    auto bytes = answer(make_query(name, type), via, c.rules, c.catalogue,
+                        c.chance, more)
+                     .bytes;
+    CHECK((via == transport::tcp || bytes.size() <= 512));
+    return read(bytes);
+  };
+  more.resolved["ext.test"] = chain_response(6, 5, 5);
+  auto got = ask("shop.service.consul", type::a, transport::udp);
+  CHECK(got.answers.size() == 7 + 3);
+  CHECK_FALSE(got.truncated);
+  more.resolved["ext.test"] = chain_response(9, 60, 1);
+  for (auto name : {"shop.service.consul", "ext.node.consul"}) {
+    CHECK(ask(name, type::a, transport::udp).truncated);
+    got = ask(name, type::a, transport::tcp);
+    CHECK(got.answers.size() == 11);
+    CHECK_FALSE(got.truncated);
+  }
+  got = ask("shop.service.consul", type::srv, transport::udp);
+  CHECK(got.answers.size() == 1);
+  CHECK_FALSE(got.truncated);
+}
+
+TEST_CASE("the chain in the response of a server is completed") {
+  crowd c(1);
+  c.catalogue.add_node("ext", "ext.test");
+  c.catalogue.add("ext", "shop", 80);
+  auto query = make_query("shop.service.consul", type::a);
+  auto response = c.bytes("shop.service.consul", type::a, 0);
+  CHECK(query_for_chain_end(query, response, c.rules).empty());
+  c.rules.has_recursors = true;
+  CHECK(query_for_chain_end(query, response, c.rules).substr(2) ==
+        make_query("ext.test", type::a).substr(2));
+  auto complete = [&](const std::string& resolved) {
+    return complete_chain(query, transport::udp, c.rules, response, resolved);
+  };
+  auto whole = complete(chain_response(2, 5, 5));
+  CHECK(read(whole).answers.size() == 3 + 3);
+  CHECK(read(whole).id == 0x1234);
+  CHECK(query_for_chain_end(query, whole, c.rules).empty());
+  CHECK(read(complete(chain_response(9, 60, 1))).truncated);
+  CHECK(complete({}) == response);
+}
+
+TEST_CASE("a host name is resolved for the family and datacenter it needs") {
+  crowd c(1);
+  c.rules.has_recursors = true;
+  c.catalogue.datacenters = {"dc2"};
+  for (auto [host, datacenter] : {std::pair{"ext.test", ""},
+                                  std::pair{"web.service.dc2.consul", "dc2"}}) {
+    c.catalogue.add_node("ext", host);
+    auto out = answer(make_query("ext.node.consul", type::aaaa), transport::udp,
+                      c.rules, c.catalogue, c.chance);
+    REQUIRE(out.queries.size() == 1);
+    CHECK(out.queries[0].packet.substr(2) ==
+          make_query(host, type::aaaa).substr(2));
+    CHECK(out.queries[0].datacenter == datacenter);
+  }
+}
+
+TEST_CASE("the metadata of a node never makes a datagram too large") {
+  crowd c(1);
+  c.catalogue.add_node("big", "10.0.0.9").meta = model::string_map{
+      {"a", std::string(300, 'a')}, {"b", std::string(300, 'b')}};
+  for (auto type : {type::a, type::txt, type::any}) {
+    auto bytes = c.bytes("big.node.consul", type, 0);
+    CHECK(bytes.size() <= 512);
+    CHECK(read(bytes).truncated == (type != type::a));
+    CHECK_FALSE(read(bytes).answers.empty());
+  }
+}
+
+TEST_CASE("the address and port of another datacenter belong together") {
+  crowd c(0);
+  c.rules.translate_wan_addrs = true;
+  c.catalogue.datacenters = {"dc2"};
+  c.catalogue.add_node("n", "10.0.0.1");
+  auto& tagged =
+      c.catalogue.add("n", "shop", 80, "10.0.0.2").tagged_addresses.emplace();
+  supplement more;
+  more.elsewhere = &c.catalogue;
+  more.datacenter = "dc2";
+  auto endpoint = [&] {
+    auto got = read(answer(make_query("shop.service.dc2.consul", type::srv),
+                           transport::udp, c.rules, c.catalogue, c.chance, more)
+                        .bytes);
+    return got.answers.at(0).substr(got.answers.at(0).find("SRV 1 1 ") + 8);
+  };
+  tagged["wan_ipv4"] = {"10.0.0.2", 80}; // the default of agents
+  CHECK(endpoint() == "80 0a000002.addr.dc2.consul");
+  tagged["wan"] = {"192.0.2.1", 8080};
+  CHECK(endpoint() == "8080 c0000201.addr.dc2.consul");
+  tagged["wan_ipv4"] = {"192.0.2.2", 9090};
+  CHECK(endpoint() == "9090 c0000202.addr.dc2.consul");
 }
 
 } // namespace answer_limits_test

@@ -80,12 +80,9 @@ TEST_CASE("letter case is echoed and does not matter") {
 TEST_CASE("a node has nothing of other types, an unknown one not even a name") {
   world w;
   for (unsigned type : {type::aaaa, type::srv, std::uint16_t{15}}) {
-    auto got = w.ask("foo.node.consul", type);
-    CHECK(got.code == no_error);
-    CHECK(got.answers.empty());
-    CHECK(got.authority.empty());
+    check_negative(w.ask("foo.node.consul", type), no_error);
+    check_negative(w.ask("nope.node.consul", type), name_error);
   }
-  check_negative(w.ask("nope.node.consul", type::a), name_error);
 }
 
 TEST_CASE("metadata is written as RFC 1464 says, and long values in pieces") {
@@ -129,7 +126,8 @@ TEST_CASE("tags choose among instances") {
   CHECK(w.ask("v1.2.db.service.consul", type::a).answers.size() == 1);
   CHECK(w.ask("_db._primary.service.consul", type::srv).answers.size() == 1);
   CHECK(w.ask("_db._tcp.consul", type::srv).answers.size() == 1);
-  check_negative(w.ask("_db._tcp.consul", type::a), name_error);
+  check_negative(w.ask("_db._tcp.consul", type::a), no_error);
+  check_negative(w.ask("_nope._tcp.consul", type::a), name_error);
   check_negative(w.ask("_db._udp.service.consul", type::srv), name_error);
 }
 
@@ -201,7 +199,7 @@ TEST_CASE("host names in our zones are followed, and not in circles") {
                 "foo.node.alt.test 0 A 10.0.0.1"});
   CHECK(w.ask("alias.service.consul", type::srv).additional ==
         strings{"foo.node.alt.test 0 A 10.0.0.1"});
-  CHECK(w.ask("one.node.consul", type::a).answers.size() == 4);
+  CHECK(w.ask("one.node.consul", type::a).answers.size() == 2);
 }
 
 TEST_CASE("a service at its own name is at its node's address") {
@@ -241,7 +239,7 @@ TEST_CASE("reverse names lead to nodes first, then to services") {
 
 TEST_CASE("the zone has a start of authority and name servers") {
   world w;
-  auto got = w.ask("anything.consul", type::soa);
+  auto got = w.ask("consul", type::soa);
   CHECK(got.answers == strings{soa});
   CHECK(got.authority == strings{"consul 0 NS srv.node.dc1.consul"});
   CHECK(got.additional == strings{"srv.node.dc1.consul 0 A 10.0.0.9"});
@@ -279,8 +277,8 @@ TEST_CASE("without a leader the catalogue is not asked") {
   for (auto name : {"db.service.consul", "foo.node.consul", "x.connect.consul"})
     CHECK(w.ask(name, type::a).code == server_failure);
   CHECK(w.ask("7f000001.addr.consul", type::a).answers.size() == 1);
-  CHECK(w.ask("foo.node.consul", 15).code == no_error);
-  CHECK(w.ask("consul", type::ns).answers.empty());
+  CHECK(w.ask("service.consul", type::a).code == no_error);
+  CHECK(w.ask("consul", type::ns).code == server_failure);
 }
 
 TEST_CASE("proxies answer for the service they speak for") {
@@ -315,6 +313,111 @@ TEST_CASE("another version of EDNS is refused (RFC 6891, section 6.1.3)") {
     CHECK(got.udp_size == 1232);
     CHECK(got.answers.empty());
     CHECK(got.question == name);
+  }
+}
+
+TEST_CASE("a name with names below it exists, whatever the type (RFC 8020)") {
+  world w;
+  w.catalogue.datacenters = {"dc2"};
+  w.catalogue.add_node("db1.eu.example", "10.0.0.2");
+  for (auto type : {type::a, type::aaaa, type::srv, type::ns, type::soa,
+                    type::txt, type::any}) {
+    for (std::string name : {"service",
+                             "node",
+                             "addr",
+                             "query",
+                             "connect",
+                             "virtual",
+                             "ingress",
+                             "dc1",
+                             "DC2",
+                             "service.dc1",
+                             "addr.dc1",
+                             "node.dc2.dc",
+                             "dc2.dc",
+                             "dc",
+                             "peer",
+                             "east.peer",
+                             "service.east.peer",
+                             "east",
+                             "virtual.east",
+                             "port",
+                             "admin.port",
+                             "port.dc1.dc",
+                             "service.admin.port",
+                             "_tcp",
+                             "_tcp.dc1",
+                             "_tcp.service",
+                             "_primary.service.dc1",
+                             "_tcp.service.east.peer",
+                             "2.db.service",
+                             "example.node",
+                             "eu.example.node.dc1"}) {
+      CAPTURE(name);
+      check_negative(w.ask(name + ".consul", type), no_error);
+    }
+    for (std::string name :
+         {"nope", "a.b", "service.dc9", "dc9.dc", "_tcp.dc9", "west.peer",
+          "_tcp.service.dc9", "_tcp.service.west.peer", "service.east",
+          "query.east.peer", "nope.service", "v1.db.service", "eu.node",
+          "ample.node", "ns.service.x.ns"}) {
+      CAPTURE(name);
+      check_negative(w.ask(name + ".consul", type), name_error);
+    }
+  }
+  check_negative(w.ask("consul", type::a), no_error);
+}
+
+TEST_CASE("names exist above several tags, queries, zones and addresses") {
+  world w;
+  check_negative(w.ask("2.primary.db.service.consul", type::a), name_error);
+  w.rules.multiple_tags = true;
+  check_negative(w.ask("2.primary.db.service.consul", type::a), no_error);
+  prepared_result unknown;
+  unknown.what = prepared_result::kind::unknown;
+  supplement more;
+  more.prepared = &unknown;
+  check_negative(w.ask("_tcp.query.consul", type::a, {}, more), no_error);
+  check_negative(w.ask("_q._tcp.query.consul", type::a, {}, more), name_error);
+  w.rules.alt_domain = "a.b.c.consul";
+  check_negative(w.ask("b.c.consul", type::a), no_error);
+  CHECK(w.ask("service.a.b.c.consul", type::a).authority ==
+        strings{"a.b.c.consul 0 SOA ns.a.b.c.consul hostmaster.a.b.c.consul"});
+  for (auto name : {"arpa", "in-addr.arpa", "0.10.in-addr.arpa", "ip6.arpa",
+                    "d.f.ip6.arpa", "1.0.0.10.in-addr.arpa"})
+    check_negative(w.ask(name, type::a), no_error);
+  for (auto name : {"home.arpa", "256.in-addr.arpa", "1.1.0.0.10.in-addr.arpa"})
+    check_negative(w.ask(name, type::ptr), name_error);
+}
+
+TEST_CASE("only the apex has SOA and NS records") {
+  world w;
+  for (auto name : {"db.service.consul", "foo.node.consul"})
+    for (auto type : {type::soa, type::ns})
+      check_negative(w.ask(name, type), no_error);
+}
+
+TEST_CASE("a chain in our zone ends in the address or status of its end") {
+  world w;
+  w.catalogue.add_node("n0", "10.0.0.7").tagged_addresses =
+      model::string_map{{"lan_ipv6", "2001:db8::7"}};
+  w.catalogue.add("n0", "s0", 80);
+  for (int i = 1; i <= 6; ++i)
+    w.catalogue.add("Foo", "s" + std::to_string(i), 80,
+                    "s" + std::to_string(i - 1) + ".service.consul");
+  auto got = w.ask("s6.service.consul", type::a);
+  CHECK(got.answers.size() == 7);
+  CHECK(got.answers.front() == "s0.service.consul 0 A 10.0.0.7");
+  CHECK(w.ask("s6.service.consul", type::aaaa).answers.front() ==
+        "s0.service.consul 0 AAAA 2001:db8::7");
+  w.catalogue.add_node("to-v4", "foo.node.consul");
+  w.catalogue.add_node("to-none", "nope.node.consul");
+  for (auto [name, code] : {std::pair{"to-v4.node.consul", no_error},
+                            std::pair{"to-none.node.consul", name_error}}) {
+    got = w.ask(name, type::aaaa);
+    CHECK(got.code == code);
+    CHECK(got.answers.size() == 1);
+    CHECK(got.authority == strings{soa});
   }
 }
 

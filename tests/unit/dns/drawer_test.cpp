@@ -88,7 +88,9 @@ TEST_CASE_FIXTURE(large_service,
 TEST_CASE_FIXTURE(large_service, "hidden servers are not name servers") {
   add("n0", "consul", 0);
   add("n1", "consul", 1);
-  CHECK(ask("consul", type::ns).answers.size() == 1);
+  auto response =
+      answer(make_query("consul", type::ns), transport::udp, {}, *this, chance);
+  CHECK(read(response.bytes).answers.size() == 1);
 }
 
 } // namespace drawer_test

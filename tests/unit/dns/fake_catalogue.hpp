@@ -19,6 +19,7 @@ public:
   bool leader = true;
   std::uint32_t serial = 1700000000;
   std::vector<std::string> datacenters;
+  std::string peer = "east";
 
   /// Nodes may be changed after they were added, for tests only.
   model::node& add_node(std::string name, std::string address) {
@@ -91,6 +92,15 @@ public:
           out.push_back(entry.service->name);
     return out;
   }
+  std::vector<std::shared_ptr<const model::node>>
+  nodes_below(std::string_view, std::string_view name) const override {
+    std::vector<std::shared_ptr<const model::node>> below;
+    for (auto& [key, node] : nodes_)
+      if (key.ends_with("." + std::string(name)))
+        below.push_back(node);
+    return below;
+  }
+  bool has_peer(std::string_view name) const override { return name == peer; }
   bool has_leader() const override { return leader; }
   bool has_datacenter(std::string_view name) const override {
     for (auto& one : datacenters)

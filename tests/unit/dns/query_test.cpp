@@ -47,11 +47,12 @@ TEST_CASE("RFC 2782 names have a tag, and tcp is none") {
   check("_web.service.consul", kind::service, "_web");
 }
 
-TEST_CASE("only SRV may leave the word service out") {
+TEST_CASE("only SRV records may leave the word service out") {
   check("_web._tcp.consul", kind::service, "web", "", "", type::srv);
   check("_web._rails.dc1.consul", kind::service, "web", "rails", "dc1",
         type::srv);
-  check("_web._tcp.consul", kind::unknown);
+  CHECK_FALSE(parse("_web._tcp.consul", type::srv).lacks_type);
+  CHECK(parse("_web._tcp.consul").lacks_type);
 }
 
 TEST_CASE("nodes and prepared queries have dots in their names") {
@@ -76,9 +77,7 @@ TEST_CASE("the word that names the kind is the last one") {
 }
 
 TEST_CASE("names without a shape that we know are unknown") {
-  for (auto name :
-       {"consul", "foo.consul", "service.consul", "node.consul", "query.consul",
-        "addr.consul", "a.service.b.c.consul", "a.node.b.c.consul"})
+  for (auto name : {"a.b.consul", "a.service.b.c.consul", "a.node.b.c.consul"})
     check(name, kind::unknown);
 }
 

@@ -105,6 +105,22 @@ TEST_CASE_FIXTURE(responder_fixture, "nodes and reverse lookups are answered") {
   CHECK(ask("1.0.0.10.in-addr.arpa", dns::type::ptr).answers.size() == 1);
 }
 
+TEST_CASE_FIXTURE(responder_fixture, "the names above nodes and queries with "
+                                     "dots follow the state") {
+  constexpr auto name_error = static_cast<unsigned>(dns::rcode::name_error);
+  CHECK(ask("eu.node.consul").code == name_error);
+  CHECK(ask("eu.query.consul").code == name_error);
+  raft.put(web_on("n.EU", "10.0.0.1"));
+  model::query_put command;
+  command.query.id = tests::uuid_of('1');
+  command.query.name = "web.eu";
+  command.query.wanted.service = "web";
+  raft.put(command);
+  CHECK(ask("eu.node.consul").code == 0);
+  CHECK(ask("eu.query.consul").code == 0);
+  CHECK(ask("u.node.consul").code == name_error);
+}
+
 TEST_CASE_FIXTURE(responder_fixture, "a prepared query is executed, with its "
                                      "own time to live") {
   CHECK(ask("some.query.consul").code ==
