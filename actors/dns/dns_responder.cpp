@@ -1,6 +1,7 @@
 #include "actors/dns/dns_responder.hpp"
 
 #include "actors/acl/ask_rights.hpp"
+#include "actors/dns/dns_aliases.hpp"
 #include "actors/dns/dns_permitted.hpp"
 #include "actors/dns/dns_prepared.hpp"
 #include "actors/dns/dns_views.hpp"
@@ -168,30 +169,41 @@ void recurse(dns_responder_ptr self, const pending_ptr& job) {
                                   });
 }
 
+// A query that another datacenter forwarded is not forwarded to a third one.
+bool is_foreign(const pending& job, const dns_responder_state& state) {
+  return !equals_ignoring_case(job.rules->datacenter, state.rules->datacenter);
+}
+
+// `done` gets an empty response after a failure.
+void send_host_query(dns_responder_ptr self, const pending& job,
+                     const dns::host_query& query,
+                     const std::function<void(std::string)>& done) {
+  auto& state = self->state;
+  if (!query.datacenter.empty()) {
+    if (!state.help.datacenters || is_foreign(job, state))
+      return done({});
+    request(self, state.help.datacenters, at::resolve::value, query.datacenter,
+            remote_question{query.packet, job.from.via, *job.rules,
+                            token_for(state, job.from)})
+        .then([done](const remote_packet& response) { done(response.bytes); },
+              [done](caf::error&) { done({}); });
+    return;
+  }
+  resolve_host(state, job.from.client, query.packet, done);
+}
+
 // Looks up the host names that instances have instead of addresses. The
 // responder outlives the loop that calls back.
 void resolve(dns_responder_ptr self, const pending_ptr& job,
-             const std::vector<std::string>& names) {
-  job->unresolved = names.size();
-  for (auto& name : names)
-    job->more.resolved[name] = ""; // as long as nobody knows
-  auto arrived = [=](const std::string& name, std::string reply) {
-    job->more.resolved[name] = std::move(reply);
-    if (--job->unresolved == 0)
-      ask_again(self, job);
-  };
-  for (auto& name : names) {
-    auto query = dns::make_address_query(name);
-    auto lease = self->state.recursions.acquire(job->from.client);
-    if (query.empty() || !self->state.help.recursors || !lease)
-      arrived(name, "");
-    else
-      self->state.help.recursors->ask(
-          std::move(query), dns::transport::udp,
-          [arrived, name, lease](std::string reply) {
-            arrived(name, std::move(reply));
-          });
-  }
+             const dns::outcome& missing) {
+  job->unresolved = missing.names.size();
+  for (std::size_t i = 0; i < missing.names.size(); ++i)
+    send_host_query(self, *job, missing.queries[i],
+                    [self, job, name = missing.names[i]](std::string response) {
+                      job->more.resolved[name] = std::move(response);
+                      if (--job->unresolved == 0)
+                        ask_again(self, job);
+                    });
 }
 
 // -- prepared queries --------------------------------------------------------
@@ -259,11 +271,6 @@ void execute(dns_responder_ptr self, const pending_ptr& job,
 
 // -- other datacenters -------------------------------------------------------
 
-// A query that another datacenter forwarded is not forwarded to a third one.
-bool is_foreign(const pending& job, const dns_responder_state& state) {
-  return !equals_ignoring_case(job.rules->datacenter, state.rules->datacenter);
-}
-
 // The whole packet is answered there, by the rules of here. A packet that
 // came from elsewhere to be answered here looks at our view as another one.
 void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
@@ -287,7 +294,7 @@ void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
             if (given.bytes.empty())
               send_failure(self->state, job->from);
             else
-              job->from.from->send(given.bytes);
+              relay_response(self->state, job->from, given.bytes);
           },
           [=](caf::error&) { send_failure(self->state, job->from); });
 }
@@ -307,7 +314,7 @@ void act_on(dns_responder_ptr self, const pending_ptr& job,
     return recurse(self, job);
   case dns::outcome::kind::resolve:
     PRAETOR_ASSERT(job->more.resolved.empty());
-    return resolve(self, job, found.names);
+    return resolve(self, job, found);
   case dns::outcome::kind::elsewhere:
     return ask_datacenter(self, job, found);
   case dns::outcome::kind::drop:
@@ -327,7 +334,7 @@ void take_packet(dns_responder_state& state, const dns_question& question,
   if (reply.empty())
     send_failure(state, question);
   else
-    question.from->send(reply);
+    relay_response(state, question, reply);
 }
 
 void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
