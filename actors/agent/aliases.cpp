@@ -7,6 +7,7 @@
 #include "http/json/members.hpp"
 #include "http/record_path.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/errors.hpp"
 #include "storage/state/acl/acl_access.hpp"
 
 #include <boost/json.hpp>
@@ -17,7 +18,12 @@ namespace {
 // An alias repeats the output of other checks, so its token must read them.
 result<agent::sight> look_here(const agent_state& state,
                                const agent::look& wanted) {
-  auto newest = state.context->published->state.newest();
+  // After a restart, the state may still lack the node or its recovery.
+  const auto& published = *state.context->published;
+  if (published.raft.recovered_index() > 0 &&
+      !published.can_serve_stale_reads())
+    return no_leader();
+  auto newest = published.state.newest();
   auto* access = state.context->access;
   auto who =
       access ? access->rights_of(wanted.token, *newest) : model::rights();
