@@ -5,6 +5,7 @@
 #include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/catalog/encode_coordinate.hpp"
+#include "protocol/base/stagger.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -19,10 +20,9 @@ constexpr job_kind coordinate_job{
 
 // The random delay of up to one more interval spreads the nodes' updates.
 void schedule_coordinate_update(coordinate_sender_ptr self, span interval) {
-  auto jitter =
-      self->state.rng.below(static_cast<std::uint64_t>(interval.count()));
   self->state.context->time->remind(
-      self, interval + span{static_cast<span::rep>(jitter)}, at::tick::value);
+      self, random_between(self->state.rng, interval, 2 * interval),
+      at::tick::value);
 }
 
 span coordinate_interval_for(std::size_t pool_size) {

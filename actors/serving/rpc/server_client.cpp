@@ -9,6 +9,7 @@
 #include "actors/transport/reply_parts.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/errors.hpp"
+#include "protocol/base/stagger.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -23,9 +24,11 @@ using server = server_client_state::server;
 void shuffle(server_client_state& state) {
   for (auto left = state.servers.size(); left > 1; --left)
     std::swap(state.servers[left - 1], state.servers[state.chance.below(left)]);
-  auto half = static_cast<std::uint64_t>(rebalance_interval.count() / 2);
-  state.rebalance_due = state.time->now() + rebalance_interval +
-                        span{static_cast<span::rep>(state.chance.below(half))};
+  // The client for another datacenter has no `readers`.
+  auto members = state.readers ? state.readers->gossip.lan_members.load() : 1;
+  auto period = scaled_period(rebalance_interval, members);
+  state.rebalance_due = state.time->now() + random_between(state.chance, period,
+                                                           period + period / 2);
 }
 
 // Only the server that is asked is connected to: an idle connection costs a
