@@ -24,8 +24,7 @@ using server = server_client_state::server;
 void shuffle(server_client_state& state) {
   for (auto left = state.servers.size(); left > 1; --left)
     std::swap(state.servers[left - 1], state.servers[state.chance.below(left)]);
-  // The client for another datacenter has no `readers`.
-  auto members = state.readers ? state.readers->gossip.lan_members.load() : 1;
+  auto members = state.readers->gossip.lan_members.load();
   auto period = scaled_period(rebalance_interval, members);
   state.rebalance_due = state.time->now() + random_between(state.chance, period,
                                                            period + period / 2);
