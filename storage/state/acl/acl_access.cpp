@@ -298,7 +298,7 @@ private:
            (check.status == model::check_status::critical ||
             (check.status == model::check_status::warning &&
              stored->status != model::check_status::critical)) &&
-           who_.allows(resource::node, node, access::write);
+           writes_node(node).has_value();
   }
 
   status register_check(const model::catalog_register& of,
