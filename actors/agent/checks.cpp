@@ -48,7 +48,7 @@ bool is_probed_unchanged(const agent_state& state, const std::string& id) {
   auto running = state.checkers.find(id);
   auto check = state.local.checks.find(id);
   return running != state.checkers.end() && check != state.local.checks.end() &&
-         check->second.has_result && check->second.definition.kind() != "ttl" &&
+         check->second.definition.kind() != "ttl" &&
          model::is_same_check(running->second.definition, as_probed(state, id));
 }
 

@@ -111,6 +111,17 @@ def repeated(binary, home):
         check(is_held(), "the session has ended")
 
 
+@test("frequent registrations do not postpone the first probe")
+def frequent(binary):
+    node = Node(binary).start()
+    with listener() as (_, probe):
+        def register():
+            node.put(REGISTER, {"Name": "api", "Check": probe})
+            return node.get("/v1/health/service/api?passing")
+
+        until("a passing instance", register, every=0.2)
+
+
 @test("a service whose token was deleted can fail, but not recover")
 def deleted_token(binary, home):
     head = server(binary, home, "dc1")
@@ -128,13 +139,19 @@ def deleted_token(binary, home):
     client.put("/v1/agent/check/fail/service:api", headers=AS_ROOT)
     until("the failure", lambda: statuses(head, headers=AS_ROOT)["service:api"]
           == "critical")
-    for status, expected in (("critical", 200), ("passing", 403),
-                             ("warning", 403)):
+    namesake = create(head, "token", Policies=[{"ID": create(
+        head, "policy", Name="p", Rules='node "WORKER" {policy="write"}')["ID"]
+    }])
+    for node, token, status, expected in (
+            ("worker", agent, "critical", 200),
+            ("worker", agent, "passing", 403),
+            ("worker", agent, "warning", 403),
+            ("WORKER", namesake["SecretID"], "critical", 403)):
         equal(head.http("PUT", "/v1/catalog/register", {
-            "Node": "worker", "Address": client.address, "SkipNodeUpdate": True,
+            "Node": node, "Address": client.address, "SkipNodeUpdate": True,
             "Check": {"CheckID": "service:api", "Name": "api",
                       "ServiceID": "api", "Status": status}},
-            {"X-Consul-Token": agent}).status, expected, status)
+            {"X-Consul-Token": token}).status, expected, status)
 
 
 if __name__ == "__main__":
