@@ -83,6 +83,7 @@ void send(agent_ptr self, const model::command& command, std::string what,
     } else if (!is_denied && !is_fallback) {
       log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
       note_sync_error(self->state, what + ": " + outcome.failure.text);
+      self->state.core.on_sync_failure();
     }
     done(is_denied);
   };
@@ -92,6 +93,7 @@ void send(agent_ptr self, const model::command& command, std::string what,
   submit(self, context.cluster, std::move(write), std::move(on_outcome),
          [=](caf::error&) {
            note_sync_error(self->state, what + ": no server responded");
+           self->state.core.on_sync_failure();
            log::warn("agent: Syncing {} failed: no server responded", what);
            done(false);
          });

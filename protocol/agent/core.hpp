@@ -176,6 +176,8 @@ public:
   void on_catalog(const repairs& wrong, instant now);
   /// Call this before `on_outcome` if the command's token was denied.
   void on_denial(std::uint64_t number);
+  /// A command has failed for another reason, or its outcome is unknown.
+  void on_sync_failure() { has_unsent_changes_ = true; }
   void on_outcome(std::uint64_t number);
 
 private:
@@ -285,7 +287,7 @@ private:
 
   std::size_t cluster_size_ = 1;
   bool needs_new_phase_ = true; // of the periodic comparisons
-  /// The catalog lacks changes that were made without a leader, or all of them.
+  /// The catalog may lack changes since the last comparison, or there was none.
   bool has_unsent_changes_ = true;
 
   /// The checks that have neither a result nor the catalog's status yet.

@@ -49,7 +49,12 @@ void core::end_resumption(const std::string& id, const std::string& service) {
   if (!service.empty() && withheld_services_.erase(service) > 0)
     tell(task_kind::service, service);
   // Other services may have waited for a check of the node or of an alias.
-  if (service.empty() || unknown_checks_.empty())
+  auto is_unknown = [this](const model::local_check* check) {
+    return unknown_checks_.contains(check->record.id);
+  };
+  if (unknown_checks_.empty() ||
+      (service.empty() &&
+       std::ranges::none_of(local_.checks_of({}), is_unknown)))
     for (const auto& other : std::exchange(withheld_services_, {}))
       other.empty() ? compare() : tell(task_kind::service, other);
 }

@@ -24,6 +24,8 @@ void core::tell(task_kind what, const std::string& id, waiter whose,
 void core::compare() {
   if (has_leader_)
     out_.compares = true;
+  else
+    has_unsent_changes_ = true;
 }
 
 void core::on_leader(bool has_leader) {
@@ -43,7 +45,7 @@ void core::on_leader(bool has_leader) {
 }
 
 void core::on_comparison_due() {
-  compare();
+  out_.compares |= has_leader_;
   uses_tag_interval_ = std::ranges::any_of(local_.services, [](auto& entry) {
     return !entry.second.check_tags.empty();
   });

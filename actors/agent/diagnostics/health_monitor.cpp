@@ -43,6 +43,16 @@ bool is_live_after(const gossip::member_change& change) {
          change.who.status == gossip::member_status::alive;
 }
 
+// A job puts what has failed in front of the cause.
+bool is_caused_by_no_server(std::string_view text) {
+  constexpr std::string_view separator = ": ";
+  for (std::size_t at = 0; !is_no_server(text);
+       text.remove_prefix(at + separator.size()))
+    if (at = text.find(separator); at == std::string_view::npos)
+      return false;
+  return true;
+}
+
 } // namespace
 
 health_monitor::health_monitor(caf::scheduled_actor* self,
@@ -196,7 +206,7 @@ void health_monitor::collect_problems() {
                        : std::nullopt;
     const bool is_consequence = is_cut_off_ &&
                                 job.name != client_rpc_job.name &&
-                                is_no_server(job.last_error);
+                                is_caused_by_no_server(job.last_error);
     if (job.is_problem(now) && !is_consequence &&
         seen.insert(job.name + job.last_error).second)
       found.push_back(problem_of(job, now));

@@ -196,6 +196,10 @@ TEST_CASE("changes from the time of an outage are synced without a delay") {
   host.sent();
   host.agent.on_leader(true);
   CHECK(host.agent.take_output().compares);
+  host.agent.on_catalog({}, {});
+  host.agent.on_sync_failure();
+  host.agent.on_leader(true);
+  CHECK(host.agent.take_output().compares);
 }
 
 } // namespace praetor::agent::resuming_test
