@@ -5,6 +5,7 @@ of one component share a translation unit. Sources are concatenated instead of
 included, because the static analyzer and some checks ignore included files.
 """
 
+import functools
 import json
 import os
 import re
@@ -20,6 +21,7 @@ from pathlib import Path
 COMPILE_DATABASE = Path("build/compile_commands.json")
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):(\d+): (warning|error): (.*)$",
                         re.MULTILINE)
+INCLUDE = re.compile(r'^#include "(.*)"', re.MULTILINE)
 # The analyzer's default budget per function takes seconds in every test case.
 ANALYZER_FLAGS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=1500"]
 
@@ -58,6 +60,28 @@ def header_flags(files: list[Path]) -> list[str]:
     return ["--system-header-prefix=", *(
         f"--no-system-header-prefix={path}" for path in files
         if path.suffix == ".hpp")]
+
+
+@functools.cache
+def included_headers(path: Path) -> set[Path]:
+    names = INCLUDE.findall(path.read_text()) if path.is_file() else []
+    return set(map(Path, names))
+
+
+def reachable_headers(path: Path) -> set[Path]:
+    reached, pending = {path}, [path]
+    while pending:
+        new = included_headers(pending.pop()) - reached
+        reached |= new
+        pending += new
+    return reached
+
+
+def batch_order(path: Path) -> tuple[bool, int]:
+    """A header precedes those that reach it. If it were first included by one
+    that counts as a system header, it would count as one too."""
+    is_header = path.suffix == ".hpp"
+    return not is_header, len(reachable_headers(path)) if is_header else 0
 
 
 def read_compiler_flags() -> dict[Path, list[str]]:
@@ -144,7 +168,7 @@ def lint(tool: str, files: list[Path]) -> str:
     """Returns the warnings in these files, and all compiler errors."""
     flags = read_compiler_flags()
     batches = defaultdict(list)
-    for path in sorted(files, key=lambda path: path.suffix != ".hpp"):
+    for path in sorted(files, key=batch_order):
         batches[component_of(path)].append(path)
     # A component that has only headers has no entry in the database.
     default_flags = max(flags.values(), key=len)

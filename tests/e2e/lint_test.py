@@ -114,6 +114,15 @@ def splits_batches(home):
     contains(output, "\nlib/c.cpp:1:13: error")
 
 
+@test("a new header is checked although an exempt one includes it")
+def header_behind_exempt(home):
+    make_project(home, {"lib/a.hpp": '#include "lib/m.hpp"\n',
+                        "lib/m.hpp": '#include "lib/z.hpp"\n',
+                        "lib/z.hpp": "#pragma once\n" + INTEGER_DIVISION},
+                 exempt=["lib/m.hpp"])
+    contains(lint(home)[1], "bugprone-integer-division")
+
+
 @test("an exempt file that does not exist is an error")
 def stale_entry(home):
     make_project(home, {}, ["lib/moved.cpp"])
