@@ -303,6 +303,11 @@ void core::on_status(const std::string& id, const std::string& status,
   const bool is_first = !std::exchange(check.has_result, true);
   const bool has_new_status = check.own_status() != status;
   const bool was_unknown = unknown_checks_.contains(id);
+  // A report that confirms a passing TTL check can wait for the next
+  // comparison.
+  const bool is_routine = check.definition.kind() == "ttl" &&
+                          status == model::check_status::passing;
+  const bool is_urgent = was_unknown || (is_first && !is_routine);
   if (is_first)
     first_results_.insert(id);
   end_resumption(id, check.record.service_id);
@@ -310,7 +315,7 @@ void core::on_status(const std::string& id, const std::string& status,
     sync_tags(whose);
     // An output alone is not worth a log entry at once. The comparison with the
     // catalogue takes it along after the update interval.
-    if (has_new_status || is_first || settings_.update_interval <= span{})
+    if (has_new_status || is_urgent || settings_.update_interval <= span{})
       tell(task_kind::check, id, whose);
     if (has_new_status && is_renewed(id))
       keep_check(id, whose);

@@ -140,6 +140,16 @@ TEST_CASE("only the first output of a check does not wait for the interval") {
   CHECK(host.sent().empty());
 }
 
+TEST_CASE("the first report of a passing TTL check waits for one comparison") {
+  auto check = ttl("a");
+  check.status = "passing";
+  restarted host({check}, false);
+  host.agent.on_status("a", "passing", "fine");
+  CHECK(host.sent().empty());
+  host.agent.on_catalog({.outputs = {"a"}}, {});
+  CHECK(host.sent() == lines{"team a=passing"});
+}
+
 TEST_CASE("a repeated registration keeps the status") {
   auto check = ttl("a");
   check.status = "critical";
