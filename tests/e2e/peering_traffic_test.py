@@ -90,7 +90,8 @@ def survives_leaders_and_roots(binary, home):
         PortForward(west_network, tuple(PUBLIC.values()),
                     east_network, (east.address, GATEWAY_PORT))
         stack.enter_context(west_network.entered())
-        west.side.establish(east.side, token).ok()
+        until("both gateways listen", lambda: west.side.establish(
+            east.side, token).status == 200, every=0.5)
         west.until_reply(TCP_PORT, "east-db")
         west.until_reply(HTTP_PORT, "east-api")
         flows = [stack.enter_context(Traffic(west, port))
