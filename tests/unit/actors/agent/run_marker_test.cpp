@@ -1,5 +1,7 @@
 #include "actors/agent/run_marker.hpp"
 
+#include "tests/support/scratch.hpp"
+
 #include <doctest/doctest.h>
 
 #include <filesystem>
@@ -9,41 +11,29 @@ namespace praetor::actors::run_marker_test {
 
 using namespace std::chrono_literals;
 
-struct data_directory {
-  data_directory() {
-    REQUIRE(::mkdtemp(path.data()) != nullptr);
-    std::filesystem::create_directory(path + "/serf");
-  }
-  ~data_directory() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path, ignored);
-  }
-
-  std::string path = std::filesystem::temp_directory_path() / "marker-XXXXXX";
-};
-
 TEST_CASE("an agent has run recently until the limit or a reboot") {
-  const data_directory data;
-  CHECK_FALSE(has_run_recently(data.path, {"a", 100}, 1min));
-  REQUIRE(write_run_marker(data.path, {"a", 1'000'000}));
-  REQUIRE(write_run_marker(data.path, {"a", 100}));
-  CHECK(has_run_recently(data.path, {"a", 165}, 1min));
-  CHECK_FALSE(has_run_recently(data.path, {"a", 166}, 1min));
-  CHECK_FALSE(has_run_recently(data.path, {"b", 101}, 1min));
-  CHECK_FALSE(has_run_recently(data.path, {"a", 101}, 0s));
+  const tests::scratch data;
+  CHECK_FALSE(has_run_recently(data.path(), {"a", 100}, 1min));
+  REQUIRE(write_run_marker(data.path(), {"a", 1'000'000}));
+  REQUIRE(write_run_marker(data.path(), {"a", 100}));
+  CHECK(has_run_recently(data.path(), {"a", 165}, 1min));
+  CHECK_FALSE(has_run_recently(data.path(), {"a", 166}, 1min));
+  CHECK_FALSE(has_run_recently(data.path(), {"b", 101}, 1min));
+  CHECK_FALSE(has_run_recently(data.path(), {"a", 101}, 0s));
   for (const auto* damaged : {"", "a", "a x", "a -9223372036854775807"}) {
-    std::ofstream(data.path + "/running") << damaged;
-    CHECK_FALSE(has_run_recently(data.path, {"a", 101}, 1min));
+    std::ofstream(data.path() + "/running") << damaged;
+    CHECK_FALSE(has_run_recently(data.path(), {"a", 101}, 1min));
   }
 }
 
 TEST_CASE("a release without the marker has run if it saved its members") {
-  const data_directory data;
-  std::ofstream(data.path + "/serf/members") << "members";
+  const tests::scratch data;
+  std::filesystem::create_directory(data.path() + "/serf");
+  std::ofstream(data.path() + "/serf/members") << "members";
   auto now = read_host_uptime();
-  CHECK(has_run_recently(data.path, now, 1min));
+  CHECK(has_run_recently(data.path(), now, 1min));
   now.booted_at += now.seconds + 3600;
-  CHECK_FALSE(has_run_recently(data.path, now, 1min));
+  CHECK_FALSE(has_run_recently(data.path(), now, 1min));
 }
 
 } // namespace praetor::actors::run_marker_test
