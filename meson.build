@@ -99,6 +99,11 @@ if cxx.get_id() == 'clang'
   # With a timestamp, ccache would miss after the header was compiled again.
   add_project_arguments('-fpch-instantiate-templates', '-Xclang',
     '-fno-pch-timestamp', language: 'cpp')
+  # A precompiled header names its sources by absolute paths. This unused macro
+  # keeps ccache from giving it to another checkout, where `#pragma once` would
+  # not recognize them.
+  add_project_arguments('-DPRAETOR_CHECKOUT=' + meson.project_source_root(),
+    language: 'cpp')
 endif
 
 threads = dependency('threads')
