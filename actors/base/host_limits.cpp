@@ -4,6 +4,7 @@
 #include <fstream>
 #include <sched.h>
 #include <string>
+#include <sys/resource.h>
 #include <thread>
 #include <unistd.h>
 
@@ -65,6 +66,17 @@ std::uint64_t container_memory_max() {
   if (limit == 0)
     limit = lowest_cgroup_limit("memory", "memory.limit_in_bytes");
   return static_cast<std::uint64_t>(limit);
+}
+
+std::uint64_t usable_memory() {
+  auto lowest = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES)) *
+                static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+  if (auto limit = container_memory_max(); limit > 0)
+    lowest = std::min(lowest, limit);
+  for (auto resource : {RLIMIT_DATA, RLIMIT_AS})
+    if (rlimit limit{}; ::getrlimit(resource, &limit) == 0)
+      lowest = std::min<std::uint64_t>(lowest, limit.rlim_cur);
+  return lowest;
 }
 
 } // namespace praetor::actors

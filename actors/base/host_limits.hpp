@@ -16,4 +16,8 @@ bool has_cpu_quota();
 /// The lowest memory limit of those groups, in bytes; 0: there is none.
 std::uint64_t container_memory_max();
 
+/// The bytes that this process can allocate: the lowest of that limit, its
+/// resource limits and the host's memory.
+std::uint64_t usable_memory();
+
 } // namespace praetor::actors
