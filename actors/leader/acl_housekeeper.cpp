@@ -6,6 +6,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
+#include "protocol/model/acl/acl_custom_template.hpp"
 
 #include <utility>
 
@@ -89,10 +90,50 @@ void look(acl_housekeeper_ptr self) {
   }
 }
 
+constexpr job_kind template_audit_job{
+    .name = "acl-templates",
+    .problem = "A policy template does not isolate its values",
+    .advice = "It remains in effect. Change its rules with 'praetor acl "
+              "templated-policy update'; see docs/acl-templates.md.",
+    .grace = {},
+    .is_leader_only = true};
+
+// Templates from earlier releases, snapshots and replication were not checked
+// when they were written. Each call checks a bounded amount of new text.
+void audit_templates(acl_housekeeper_state& state) {
+  auto newest = state.readers->state.newest();
+  auto previous = std::exchange(state.audited, {});
+  std::size_t bytes = 0;
+  std::string findings;
+  for (const auto& record : newest->acl.custom_templates()) {
+    if (auto known = previous.extract(record)) {
+      state.audited.insert(std::move(known));
+    } else if (bytes < model::template_bytes_max / 4) {
+      bytes += record->rules.size();
+      auto parsed = model::custom_template::parse(record->rules);
+      state.audited[record] =
+          parsed ? parsed->check_isolation() : parsed.failure();
+    } else {
+      continue;
+    }
+    if (const auto& ok = state.audited.at(record); !ok)
+      findings +=
+          findings.empty()
+              ? fmt::format("template \"{}\": {}", template_name_of(*record),
+                            ok.failure().text)
+              : fmt::format("; also \"{}\"", template_name_of(*record));
+  }
+  if (findings.empty())
+    state.readers->jobs.succeed(template_audit_job);
+  else
+    state.readers->jobs.fail(template_audit_job, findings);
+}
+
 void tick(acl_housekeeper_ptr self) {
   self->state.ticks = self->state.leads;
   if (!self->state.leads)
     return;
+  audit_templates(self->state);
   look(self);
   self->state.time->remind(self, token_reap_interval, at::tick::value);
 }

@@ -35,6 +35,8 @@ struct acl_housekeeper_state : acl_housekeeper_parts {
   bool proposes = false; // a proposal is under way
   bool ticks = false;
   bool is_management_token_new = false;
+  /// The stored templates that were checked for isolation, with the results.
+  std::map<model::acl_policy_ptr, status> audited;
 };
 
 using acl_housekeeper_ptr =

@@ -16,6 +16,7 @@ key "{{.Env}}/{{.Name}}/secret" { policy = "deny" }
 service "{{.Name}}" { policy = "write" }
 """
 REVOKED = RULES.replace("write", "deny")
+OVERLAPPING = RULES + 'key_prefix "{{.Name}}/" { policy = "write" }'
 LINK = {"TemplateName": "app",
         "TemplateVariables": {"Name": "web", "Env": "prod"}}
 GRANTED = ["prod/web/a"]
@@ -56,6 +57,35 @@ def unknown_name(binary):
     response = start_with_acls(binary).http("GET", PATH, headers=AS_ROOT)
     equal((response.status, response.text),
           (400, "Bad request: Invalid templated policy Name: app"))
+
+
+@test("rules that overlap for different values are rejected")
+def overlap(binary):
+    node = start_with_acls(binary)
+    for _ in "create", "update":
+        response = put_template(node, OVERLAPPING)
+        equal(response.status, 400)
+        contains(response.text, "reach the names of another")
+        put_template(node).ok()
+
+
+@test("doctor reports a stored template whose rules overlap")
+def stored_overlap(binary, home, released):
+    node = start_with_acls(released, "-server", "-bootstrap", data_dir=home,
+                           settings={"acl": ACL})
+    if put_template(node, OVERLAPPING).status != 200:
+        raise Skipped("the release cannot store this template")
+    token = create(node, "token", TemplatedPolicies=[LINK])
+    node.binary = binary
+    node.restart()
+
+    def is_reported():
+        return "does not isolate" in node.cli("doctor", f"-token={ROOT}").out
+
+    until("a finding", is_reported)
+    equal(writable(node, token), GRANTED)
+    put_template(node).ok()
+    until("no finding", lambda: not is_reported())
 
 
 @test("an update reaches followers, client agents and blocking queries")

@@ -12,7 +12,6 @@ namespace praetor::model {
 namespace {
 
 constexpr std::size_t variable_name_bytes_max = 64;
-constexpr std::string_view template_value_marks = "-_.@";
 
 bool is_template_alphanumeric(char c) {
   return is_letter(c) || is_digit(c);
@@ -165,6 +164,14 @@ void custom_template::reserve_values(const rule& own, const rule& other) {
             "");
 }
 
+const std::string*
+custom_template::constraint::reservation_for(std::string_view value) const {
+  for (const auto& pattern : reserved)
+    if (matches_reserved(value, pattern))
+      return &pattern;
+  return nullptr;
+}
+
 std::vector<std::string> custom_template::variables() const {
   std::vector<std::string> names;
   names.reserve(variables_.size());
@@ -195,11 +202,9 @@ status custom_template::check(const variable_map& values) const {
         at != std::string::npos)
       return invalid(std::string("cannot contain '") + value[at] +
                      "', which follows it in a rule");
-    for (const auto& reserved : required.reserved)
-      if (matches_reserved(value, reserved))
-        return invalid(
-            "cannot be " + model::quoted(reserved) +
-            ", because another rule gives such names to other values");
+    if (const auto* reserved = required.reservation_for(value))
+      return invalid("cannot be " + model::quoted(*reserved) +
+                     ", because another rule gives such names to other values");
   }
   return {};
 }

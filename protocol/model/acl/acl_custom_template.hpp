@@ -15,11 +15,15 @@ inline constexpr std::size_t template_bytes_max = std::size_t{32} << 10;
 inline constexpr std::size_t template_rules_max = 128;
 inline constexpr std::size_t template_variables_max = 16;
 inline constexpr std::size_t template_value_bytes_max = 256;
+inline constexpr std::string_view template_value_marks = "-_.@";
 
 class custom_template {
 public:
-  /// Fails if one value could grant the names that belong to another.
+  /// Fails if one value could match the names of another in a single rule.
   static result<custom_template> parse(std::string_view text);
+  /// Fails if two rules can grant one name to different values. A stored
+  /// template stays in effect even then.
+  status check_isolation() const;
 
   /// Sorted, and in lower case.
   std::vector<std::string> variables() const;
@@ -46,7 +50,11 @@ private:
     std::string separators; // characters that end the value in some rule
     bool is_lower_case = false;
     std::set<std::string> reserved; // "archive", "db-*" or "*-db"
+
+    /// The entry of `reserved` that matches the value, or null.
+    const std::string* reservation_for(std::string_view value) const;
   };
+  class overlap_search;
 
   status add(const acl_rules& parsed, resource what, rule_kind kind);
   status constrain_variables(const rule& added);
