@@ -269,7 +269,7 @@ private:
   // agent has no such check.
   status replace_check(const std::string& id) const {
     std::string_view prefix = model::service_maintenance_prefix;
-    if (id == storage::alive_check || id == model::node_maintenance_id)
+    if (storage::is_reserved_check_id(id))
       return node_write();
     if (id.starts_with(prefix) && service(id.substr(prefix.size())))
       return change_service(id.substr(prefix.size()));

@@ -138,7 +138,7 @@ model::stamp stamp_of_change(const agent_state& state, model::author by,
 bool yields_to_namesake(agent_ptr self, const storage::catalog_table& catalog) {
   auto& state = self->state;
   auto owner = catalog.node(state.node.name);
-  auto health = catalog.check(state.node.name, storage::alive_check);
+  auto health = storage::member_check(catalog, state.node.name);
   bool was_displaced = std::exchange(
       state.is_displaced, owner && health &&
                               health->status == model::check_status::passing &&

@@ -54,7 +54,7 @@ status check_name_is_free(const storage::state& state,
       }))
     return {};
   // This server's gossip may be incomplete, so the leader must agree.
-  auto liveness = state.catalog.check(request.node, storage::alive_check);
+  auto liveness = storage::member_check(state.catalog, request.node);
   if (liveness && liveness->status != model::check_status::critical)
     return in_use(errc::unavailable, "a live node");
   if (!liveness && !host && member == nullptr && node)

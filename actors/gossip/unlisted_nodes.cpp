@@ -20,7 +20,7 @@ std::vector<storage::member_view> age_unlisted(member_reconciler_state& state) {
   auto newest = state.readers->state.newest();
   auto& catalog = newest->catalog;
   std::erase_if(state.unlisted, [&](auto& entry) {
-    return !catalog.check(entry.first, storage::alive_check);
+    return !storage::member_check(catalog, entry.first);
   });
   std::vector<storage::member_view> overdue;
   for (auto& [name, waited] : state.unlisted) {

@@ -22,9 +22,9 @@ std::vector<http::grpc::listed_server>
 ready_servers(const storage::catalog_table& catalog,
               std::vector<std::string> peer_addresses, bool wants_wan) {
   std::vector<http::grpc::listed_server> servers;
-  for (const auto& instance : catalog.instances(storage::server_service)) {
+  for (const auto& instance : storage::server_instances(catalog)) {
     auto node = catalog.entry_of(instance).node;
-    auto health = catalog.check(node->name, storage::alive_check);
+    auto health = storage::member_check(catalog, node->name);
     if (!health || health->status != model::check_status::passing ||
         std::erase(peer_addresses,
                    host_and_port(node->address, instance->port)) == 0)

@@ -6,6 +6,7 @@
 #include "http/records/migration/consul_call.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/migration/fence.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 #include <caf/typed_response_promise.hpp>
 
@@ -192,7 +193,7 @@ void consul_forwarder::send(call_id id) {
     auto newest = context_.shared->state.newest();
     outgoing.body = http::consul_session_body(
         *call.session,
-        newest->catalog.check(call.session->node, "serfHealth") != nullptr);
+        storage::member_check(newest->catalog, call.session->node) != nullptr);
   }
   context_.metrics->count("migration.forward.requests", context_.loop->now());
   request(self_, context_.consul, at::call::value, std::move(outgoing))

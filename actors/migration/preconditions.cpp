@@ -7,6 +7,7 @@
 #include "http/records/migration/consul_catalog.hpp"
 #include "http/records/migration/operator_records.hpp"
 #include "http/records/migration/server_settings.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/migration/commands.hpp"
 #include "storage/state/migration/mirrored_hosts.hpp"
 
@@ -84,7 +85,7 @@ status check_consul_members(const storage::state& local,
       shares_server |= !servers.insert(to_text(member.address)).second;
     is_known |= migration_side(local.catalog, name) == "consul";
     if (member.status == gossip::member_status::alive &&
-        local.catalog.service(name, "consul") &&
+        storage::server_instance(local.catalog, name) &&
         migration_side(local.catalog, name) == "praetor")
       return bad_input("Consul also has an agent named \"" + member.name +
                        "\"; give praetor's server another node name");

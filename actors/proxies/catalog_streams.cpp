@@ -67,7 +67,7 @@ situation_of(const shared_state& node, const storage::catalog_table& catalog) {
   for (const auto& [kind, count] : catalog.usage().mesh_instances)
     found.proxies += kind == "connect-native" ? 0 : count;
   catalog.each_instance(storage::server_service, [&](const auto& server) {
-    auto check = catalog.check(server->node, storage::alive_check);
+    auto check = storage::member_check(catalog, server->node);
     if (check && check->status == model::check_status::passing)
       ++found.healthy_servers;
     return found.healthy_servers < found.servers;

@@ -11,8 +11,7 @@ namespace {
 model::string_map server_meta(const storage::state& state, const node_id& id) {
   auto node = state.catalog.node_by_id(id);
   auto service =
-      node ? state.catalog.service(node->name, storage::server_service)
-           : nullptr;
+      node ? storage::server_instance(state.catalog, node->name) : nullptr;
   return service ? service->meta.value_or(model::string_map{})
                  : model::string_map{};
 }
@@ -65,7 +64,7 @@ std::vector<http::server_status> describe_servers(const cluster_view& view,
 
 http::cluster_health assess_cluster(cluster_view view,
                                     const storage::state& state) {
-  for (auto& instance : state.catalog.instances(storage::server_service)) {
+  for (auto& instance : storage::server_instances(state.catalog)) {
     auto node = state.catalog.entry_of(instance).node;
     if (!is_foreign_server(server_meta(state, node->id)))
       continue;

@@ -64,7 +64,7 @@ void pass_order_on(const open_request& to, const serving_parts& with,
     return to.answer(http::error_reply(
         404, node ? "Unknown service ID \"" + what.service_id + "\""
                   : "Unknown node \"" + what.node + "\""));
-  auto alive = newest->catalog.check(what.node, storage::alive_check);
+  auto alive = storage::member_check(newest->catalog, what.node);
   bool runs = alive && alive->status == model::check_status::passing;
   bool removes = what.verb == node_order::verb_of::deregister;
   if (!alive || (!runs && removes && instance)) {

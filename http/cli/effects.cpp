@@ -136,7 +136,8 @@ void warn_of_missed_members(call& c, const client::client& api,
              api, {.path = "/v1/health/state/critical",
                   .query = {{"dc", datacenter},
                             {"filter", "CheckID == serfHealth"}}})))
-      failed.insert(text_of(check, "Node"));
+      if (text_of(check, "ServiceID").empty())
+        failed.insert(text_of(check, "Node"));
   if (failed.empty())
     return;
   std::vector<std::string> names(failed.begin(), failed.end());

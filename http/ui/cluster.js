@@ -97,7 +97,7 @@ function open(view) {
   view.refreshes ||= 0;
   const refresh_servers = follow_servers(view);
   view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
-  const members = { filter: 'CheckID == serfHealth' };
+  const members = { filter: 'CheckID == serfHealth and ServiceID == ""' };
   view.follow('/v1/health/state/critical', members, async (checks, index, signal) => {
     const nodes = await ask('/v1/catalog/nodes', { query: { filter: 'Node == ""' }, signal });
     const known = JSON.stringify([checks, nodes.index]);

@@ -34,7 +34,8 @@ export function order_buttons(view, node, checks, service) {
       error => view.say(explain(error).text));
   const weight = (label, name, min, initial = 1) =>
     field(label, { name, type: 'number', min, max: '65535', required: true, initial });
-  const runs = checks.some(one => one.CheckID === 'serfHealth' && one.Status === 'passing');
+  const runs = checks.some(
+    one => one.CheckID === 'serfHealth' && !one.ServiceID && one.Status === 'passing');
   return [
     in_maintenance(checks, service?.ID) ? button('End maintenance', end)
       : button('Start maintenance …', ask({

@@ -61,7 +61,8 @@ instance read_instance(const json::value& entry, bool only_passing,
       !text_of(member_of(node, "Meta"), "consul-version").empty() ||
       std::ranges::none_of(elements_of(member_of(entry, "Checks")),
                            [](auto& check) {
-                             return text_of(check, "CheckID") == "serfHealth";
+                             return text_of(check, "CheckID") == "serfHealth" &&
+                                    text_of(check, "ServiceID").empty();
                            });
   if (from_afar) {
     auto& wan = member_of(member_of(service, "TaggedAddresses"), "wan");

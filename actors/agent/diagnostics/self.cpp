@@ -33,7 +33,7 @@ std::vector<http::raft_stats::peer>
 describe_raft_peers(const storage::catalog_table& catalog,
                     const std::vector<std::string>& addresses) {
   std::map<std::string, http::raft_stats::peer> by_address;
-  for (auto& service : catalog.instances(storage::server_service))
+  for (auto& service : storage::server_instances(catalog))
     if (auto node = catalog.node(service->node)) {
       auto& peer = by_address[host_and_port(node->address, service->port)];
       auto& meta = service->meta;

@@ -31,7 +31,7 @@ bool is_host_starting(const model::host_record& host) {
 
 bool is_host_alive(const storage::state& state, const model::host_record& host,
                    const std::vector<model::surveyed_server>& servers) {
-  auto check = state.catalog.check(host.node, storage::alive_check);
+  auto check = storage::member_check(state.catalog, host.node);
   return (check ? check->status == model::check_status::passing
                 : is_host_starting(host)) ||
          std::ranges::any_of(servers, [&](const auto& server) {

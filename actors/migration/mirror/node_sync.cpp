@@ -30,6 +30,7 @@ local_records(const storage::catalog_table& catalog, const std::string& name) {
     records.services.emplace(service->id, *service);
   for (const auto& check : catalog.checks_of_node(name))
     records.checks.emplace(check->id, *check);
+  drop_false_agent_checks(records);
   return records;
 }
 

@@ -27,7 +27,7 @@ status enter_phase(mover_round& round, model::migration_phase phase) {
 status check_cutover(const mover_round& round, const consul_replica& replica) {
   std::vector<std::string> hosts;
   for (const auto& check : round.local().catalog.checks_in_state("passing"))
-    if (check->id == model::consul_health_check &&
+    if (check->id == model::consul_health_check && check->service_id.empty() &&
         !replica.source().catalog.service(check->node, "consul"))
       hosts.push_back(check->node);
   if (!hosts.empty())

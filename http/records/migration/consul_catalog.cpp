@@ -198,6 +198,7 @@ read_consul_node(std::string_view name, std::string_view node_body,
       return ok.failure();
   if (skipped)
     *skipped = std::move(reader.skipped);
+  drop_false_agent_checks(records);
   // Consul ignores case when it links a check to its service.
   for (auto& [check_id, check] : records.checks)
     for (const auto& [service_id, service] : records.services)

@@ -389,4 +389,12 @@ mirror_plan plan_mirror_cleanup(const mirror_input& input) {
   return plan;
 }
 
+void drop_false_agent_checks(node_records& records) {
+  for (const auto* id :
+       {serf_check_id, consul_health_check, mirrored_health_check})
+    if (auto found = records.checks.find(id);
+        found != records.checks.end() && !found->second.service_id.empty())
+      records.checks.erase(found);
+}
+
 } // namespace praetor::model

@@ -34,6 +34,9 @@ struct node_records {
   std::map<std::string, check> checks;
 };
 
+/// Removes the checks of services whose IDs would pass for the node's agent.
+void drop_false_agent_checks(node_records& records);
+
 struct mirror_input {
   std::optional<node_records> consul;
   std::optional<node_records> praetor;

@@ -5,6 +5,7 @@
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "storage/state/acl/token_rules.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
@@ -86,6 +87,8 @@ public:
       auto service = on_.catalog.service(x.node, x.service_id);
       if (!service)
         return fail(errc::not_found, "Unknown service '" + x.service_id + "'");
+      if (service == server_instance(on_.catalog, x.node))
+        return of_node;
       return writes_stored(resource::service, service->name,
                            "the service with this ID");
     }
@@ -246,6 +249,13 @@ private:
   // A proxy receives the traffic of its destination.
   status may_put(const std::string& node, const model::service& service) const {
     auto replaced = on_.catalog.service(node, service.id);
+    // This name makes the node a server to DNS clients and to peers.
+    bool becomes_server = model::equal_folded(service.name, server_service) &&
+                          (!replaced || replaced->name != service.name);
+    if (becomes_server || (service.id == server_service &&
+                           (!replaced || replaced->name == server_service)))
+      if (auto ok = writes_node(node); !ok)
+        return ok;
     return require_all({writes(resource::service, service.name),
                         writes(resource::service, connect_target(service)),
                         replaced
@@ -265,7 +275,9 @@ private:
   status may_replace(const std::string& node,
                      const std::string& check_id) const {
     auto replaced = on_.catalog.check(node, check_id);
-    return replaced ? writes_owner(*replaced) : status();
+    if (replaced)
+      return writes_owner(*replaced);
+    return is_reserved_check_id(check_id) ? writes_node(node) : status();
   }
   status may_replace(const model::prepared_query* old) const {
     if (!old || !has_guard(*old))

@@ -1,5 +1,7 @@
 #include "storage/state/catalog/member_catalog.hpp"
 
+#include "protocol/model/local_state.hpp"
+#include "protocol/model/migration/migration.hpp"
 #include "protocol/model/migration/mirror_plan.hpp"
 
 #include <algorithm>
@@ -42,6 +44,7 @@ bool shows_node(const catalog_table& in, const member_view& member) {
 // Until that check is gone, nobody else gets the name.
 bool is_replaced(const catalog_table& in, const member_view& member) {
   auto known = in.node(member.name);
+  // Applying the log also takes a service's check for this, in all releases.
   auto health = in.check(member.name, alive_check);
   return known && !known->id.empty() && !member.id.empty() &&
          !model::equal_folded(known->id, member.id) && health &&
@@ -49,7 +52,7 @@ bool is_replaced(const catalog_table& in, const member_view& member) {
 }
 
 bool shows_health(const catalog_table& in, const member_view& member) {
-  auto known = in.check(member.name, alive_check);
+  auto known = member_check(in, member.name);
   auto wanted = health_of(member);
   return known && known->status == wanted.status;
 }
@@ -57,7 +60,7 @@ bool shows_health(const catalog_table& in, const member_view& member) {
 bool shows_service(const catalog_table& in, const member_view& member) {
   if (!member.is_server)
     return true;
-  auto known = in.service(member.name, server_service);
+  auto known = server_instance(in, member.name);
   auto wanted = service_of(in, member);
   return known && known->port == wanted.port && known->meta == wanted.meta;
 }
@@ -82,24 +85,56 @@ model::command registered(const catalog_table& in, const member_view& member) {
 bool has_external_id(const catalog_table& in, const member_view& member) {
   auto owner = in.node_by_id(member.id);
   return owner && !model::equal_folded(owner->name, member.name) &&
-         !in.check(owner->name, alive_check);
+         !member_check(in, owner->name);
 }
 
 catalog_table::service_ptr live_server(const catalog_table& in,
                                        const std::string& node) {
-  auto health = in.check(node, alive_check);
+  auto health = member_check(in, node);
   bool is_alive = health && health->status == model::check_status::passing;
-  return is_alive ? in.service(node, server_service) : nullptr;
+  return is_alive ? server_instance(in, node) : nullptr;
 }
 
 // Whether the node is a live migration's copy of a host that runs Consul again.
 bool has_returned_to_consul(const catalog_table& in, const std::string& name) {
   auto node = in.node(name);
   return node && is_copy_from(model::mirror_side::consul, *node) &&
-         !in.check(name, alive_check);
+         !member_check(in, name);
 }
 
 } // namespace
+
+catalog_table::check_ptr member_check(const catalog_table& in,
+                                      std::string_view node) {
+  auto check = in.check(node, alive_check);
+  return check && is_member_check(*check) ? check : nullptr;
+}
+
+catalog_table::service_ptr server_instance(const catalog_table& in,
+                                           std::string_view node) {
+  auto instance = in.service(node, server_service);
+  return instance && instance->name == server_service && member_check(in, node)
+             ? instance
+             : nullptr;
+}
+
+std::vector<catalog_table::service_ptr>
+server_instances(const catalog_table& in) {
+  auto instances = in.instances(server_service);
+  std::erase_if(instances, [&](const auto& instance) {
+    return instance != server_instance(in, instance->node);
+  });
+  return instances;
+}
+
+bool is_reserved_check_id(std::string_view id) {
+  constexpr std::array reserved{alive_check, model::consul_health_check,
+                                model::mirrored_health_check,
+                                model::node_maintenance_id};
+  return std::ranges::any_of(reserved, [&](const char* name) {
+    return model::equal_folded(id, name);
+  });
+}
 
 std::vector<model::command> to_show(const catalog_table& in,
                                     const member_view& member) {
@@ -143,7 +178,7 @@ unlisted_nodes(const catalog_table& in,
   std::vector<std::string> found;
   in.node_records().each_from("", [&](const std::string& folded, auto&) {
     if (!known.contains(folded))
-      if (auto check = in.check(folded, alive_check))
+      if (auto check = member_check(in, folded))
         found.push_back(check->node);
     return true;
   });
@@ -179,7 +214,7 @@ bool is_removed(const catalog_table& in, const std::string& node,
 }
 
 bool has_strangers(const catalog_table& in) {
-  auto servers = in.instances(server_service);
+  auto servers = server_instances(in);
   return std::any_of(servers.begin(), servers.end(), [](auto& one) {
     return one->meta && one->meta->contains(other_cluster_tag);
   });

@@ -17,6 +17,24 @@ inline constexpr const char* other_cluster_tag = "other_cluster";
 /// In the same metadata: the ID of a server that an operator removed from Raft.
 inline constexpr const char* removed_tag = "removed_from_raft";
 
+/// A service's token chooses the IDs of its checks, so only a check of the node
+/// itself shows membership.
+inline bool is_member_check(const model::check& check) {
+  return check.id == alive_check && check.service_id.empty();
+}
+/// Null if the node has no agent.
+catalog_table::check_ptr member_check(const catalog_table& in,
+                                      std::string_view node);
+/// Null unless the node is a member and has the servers' service.
+catalog_table::service_ptr server_instance(const catalog_table& in,
+                                           std::string_view node);
+std::vector<catalog_table::service_ptr>
+server_instances(const catalog_table& in);
+
+/// Whether the ID describes a whole node, and so requires node:write. It
+/// ignores case, as Consul does with the copies of a live migration.
+bool is_reserved_check_id(std::string_view id);
+
 enum class presence : std::uint8_t {
   alive,
   failed,

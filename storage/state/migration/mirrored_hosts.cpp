@@ -9,8 +9,9 @@ namespace {
 status check_mirrored_host(const catalog_table& catalog,
                            const std::string& node, bool removes_node = false) {
   auto mirrored = catalog.check(node, model::consul_health_check);
-  auto own = catalog.check(node, alive_check);
-  if (!mirrored || (own && own->status == model::check_status::passing))
+  auto own = member_check(catalog, node);
+  if (!mirrored || !mirrored->service_id.empty() ||
+      (own && own->status == model::check_status::passing))
     return {};
   // Nothing else can remove a copy while Consul is lost.
   if (removes_node && mirrored->output.starts_with(model::stale_note))
@@ -38,10 +39,10 @@ std::string node_written_by(const model::operation& step) {
 
 std::string_view migration_side(const catalog_table& catalog,
                                 const std::string& node) {
-  if (catalog.check(node, alive_check))
+  if (member_check(catalog, node))
     return "praetor";
-  return catalog.check(node, model::consul_health_check) ? "consul"
-                                                         : "external";
+  auto mirrored = catalog.check(node, model::consul_health_check);
+  return mirrored && mirrored->service_id.empty() ? "consul" : "external";
 }
 
 status check_mirrored_hosts(const catalog_table& catalog,

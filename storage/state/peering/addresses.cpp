@@ -67,7 +67,7 @@ model::entry_list mesh_gateway_entries(const catalog_table& catalog) {
 
 std::string server_peering_address(const catalog_table& catalog,
                                    const std::string& node) {
-  auto server = catalog.service(node, server_service);
+  auto server = server_instance(catalog, node);
   if (!server)
     return {};
   auto host = catalog.node(node);
@@ -81,7 +81,7 @@ std::vector<std::string> advertised_peering_addresses(const state& from) {
     for (auto& gateway : mesh_gateway_entries(from.catalog))
       add_dial_address(addresses, gateway_dial_address(gateway, true));
   else
-    for (auto& server : from.catalog.instances(server_service))
+    for (auto& server : server_instances(from.catalog))
       add_dial_address(
           addresses, server_wan_peering_address(from.catalog.entry_of(server)));
   return addresses;
@@ -91,7 +91,7 @@ std::vector<std::string> peering_reconnect_addresses(const state& from) {
   auto addresses = advertised_peering_addresses(from);
   if (peers_through_gateways(from))
     return addresses;
-  for (auto& server : from.catalog.instances(server_service))
+  for (auto& server : server_instances(from.catalog))
     if (auto lan = server_peering_address(from.catalog, server->node);
         std::ranges::count(addresses, lan) == 0)
       add_dial_address(addresses, lan);

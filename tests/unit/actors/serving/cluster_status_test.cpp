@@ -32,6 +32,7 @@ storage::state state_with_first() {
   one.node.name = "n1";
   one.service.emplace();
   one.service->id = one.service->name = "consul";
+  one.checks = {{.id = "serfHealth"}};
   one.service->meta = model::string_map{{"version", "1.9.9"}};
   (void)apply(made, 1, one, changes);
   return made;
@@ -83,6 +84,7 @@ TEST_CASE_FIXTURE(scene, "a member that belongs to another cluster is seen, "
   other.node.address = "10.0.0.2";
   other.service.emplace();
   other.service->id = other.service->name = "consul";
+  other.checks = {{.id = "serfHealth"}};
   other.service->port = 8300;
   other.service->meta = model::string_map{{"other_cluster", "true"}};
   model::change_set changes;

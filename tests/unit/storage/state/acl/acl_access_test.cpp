@@ -65,6 +65,35 @@ TEST_CASE("a node that stays as it is may be named by who adds a service") {
   CHECK(w.refusal(of_web, made) == "Unknown service 'nix' for check 'c'");
 }
 
+TEST_CASE("the names of membership require node:write") {
+  world w;
+  w.add("n", "web");
+  const std::string services = R"(service_prefix "" { policy = "write" })";
+  auto needs_node = [&](const command& write) {
+    return !w.refusal(services, write).empty() &&
+           w.refusal(services + R"( node "n" { policy = "write" })", write)
+               .empty();
+  };
+  for (const auto* id : {"serfHealth", "SERFHEALTH", "consulHealth"}) {
+    const check record{.node = "n", .id = id, .service_id = "web"};
+    CHECK(needs_node(catalog_register{{.name = "n"}, true, {}, {record}}));
+    CHECK(needs_node(transaction{{check_operation{record_verb::set, record}}}));
+  }
+  for (const auto& record :
+       {service{.node = "n", .id = "consul", .name = "x"},
+        service{.node = "n", .id = "x", .name = "Consul"}}) {
+    CHECK(needs_node(catalog_register{{.name = "n"}, true, record, {}}));
+    CHECK(
+        needs_node(transaction{{service_operation{record_verb::set, record}}}));
+  }
+  const catalog_register server{
+      {.name = "n"}, true, named("consul"), {{.id = "serfHealth"}}};
+  w.run(server);
+  CHECK(needs_node(catalog_register{{.name = "n"}, true, server.service, {}}));
+  CHECK(needs_node(catalog_deregister{"n", "consul", ""}));
+  CHECK(needs_node(catalog_deregister{"n", "", "serfHealth"}));
+}
+
 TEST_CASE("whoever may write a node clears away what is on it") {
   world w;
   w.add("n", "db");

@@ -34,6 +34,19 @@ struct catalog_fixture {
   }
 };
 
+TEST_CASE_FIXTURE(catalog_fixture,
+                  "a service's records make no member or server") {
+  apply(model::catalog_register{
+      {.id = "id-0", .name = "web1"},
+      false,
+      model::service{.id = "consul", .name = "shop"},
+      {{.id = alive_check, .status = "passing", .service_id = "consul"}}});
+  CHECK(unlisted_nodes(table, {}).empty());
+  CHECK(show(web()));
+  CHECK(member_check(table, "web1"));
+  CHECK_FALSE(server_instance(table, "web1"));
+}
+
 TEST_CASE_FIXTURE(catalog_fixture, "a member that lives gets its node and its "
                                    "health, once") {
   CHECK(show(web()));
