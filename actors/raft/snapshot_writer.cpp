@@ -113,8 +113,23 @@ void write_chunk(snapshot_writer_ptr self) {
   if (chunk.empty())
     return finish(self);
   if (auto ok = current.to.append(chunk); !ok)
-    return give_up(self, ok.failure());
-  self->send(self, at::flush::value);
+    give_up(self, ok.failure());
+}
+
+void continue_snapshot(snapshot_writer_ptr self) {
+  write_chunk(self);
+  if (self->state.current)
+    self->send(self, at::flush::value);
+}
+
+// A step of the history is many chunks long. If the two took turns, heavy
+// writes would starve the snapshot, and the log would outgrow the memory into
+// which a restart loads it.
+void catch_up_with_history(snapshot_writer_ptr self) {
+  constexpr auto chunks =
+      8 * storage::snapshot_sync_bytes / storage::state_chunk_bytes_max;
+  for (std::size_t i = 0; i < chunks; ++i)
+    write_chunk(self);
 }
 
 caf::typed_response_promise<snapshot_done> begin(snapshot_writer_ptr self,
@@ -202,9 +217,10 @@ snapshot_writer(snapshot_writer_ptr self,
         return install(self, mark);
       },
       [=](at::save, const state_ptr& newest) {
+        catch_up_with_history(self);
         return store_history(self->state, *newest);
       },
-      [=](at::flush) { write_chunk(self); },
+      [=](at::flush) { continue_snapshot(self); },
   };
 }
 
