@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
+#include "storage/state/quota/growth.hpp"
 #include "storage/state/restore/partial_restore.hpp"
 #include "storage/state/restore/restore_rehearsal.hpp"
 
@@ -61,10 +62,25 @@ bool is_unknown_part(const storage::state_part& part,
          plan.written + plan.removed + plan.unchanged == 0;
 }
 
+status check_restore_quota(const shared_state& server,
+                           const storage::state& restored) {
+  const std::uint64_t quota = server.quota.lowest;
+  auto needed = storage::state_memory(restored);
+  auto newest = server.state.newest();
+  if (quota == 0 || needed <= std::max(quota, storage::state_memory(*newest)))
+    return {};
+  return fail(errc::unavailable,
+              fmt::format("storage quota exceeded: the restored state needs {} "
+                          "bytes, but the lowest limits.storage_quota_bytes of "
+                          "the servers is {}; nothing was changed",
+                          needed, quota));
+}
+
 // The commands of all parts, or the answer that refuses the request.
 http::rendered_ptr plan_parts(const part_request& asked,
                               const opened_archive& archive,
-                              model::feature_set features, part_job& job) {
+                              const shared_state& server, part_job& job) {
+  auto features = server.gossip.features();
   std::vector<storage::state_part> parts;
   for (auto& name : asked.only) {
     auto part = storage::parse_state_part(name);
@@ -99,6 +115,8 @@ http::rendered_ptr plan_parts(const part_request& asked,
     rehearsal.add(asked.only[i], std::move(plan.commands));
   }
   json.end_array();
+  if (auto ok = check_restore_quota(server, rehearsal.current()); !ok)
+    return http::error_reply(503, ok.failure().text);
   auto commands = std::move(rehearsal).finish();
   if (!commands)
     return http::error_reply(commands.failure().code == errc::unavailable ? 503
@@ -123,8 +141,8 @@ restore_parts(snapshot_archiver_ptr self, const part_request& asked,
   job->pretty = asked.pretty;
   job->findings = archive.findings;
   auto promise = job->promise;
-  auto features = self->state.parts.cluster_state->gossip.features();
-  if (auto refused = plan_parts(asked, archive, features, *job))
+  if (auto refused =
+          plan_parts(asked, archive, *self->state.parts.cluster_state, *job))
     promise.deliver(refused);
   else
     go_on(self, job);

@@ -4,6 +4,7 @@
 
 #include "actors/backup/snapshot_archiver.hpp"
 
+#include "actors/backup/restore_memory.hpp"
 #include "actors/backup/restore_spool.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/wall_clock.hpp"
@@ -13,6 +14,7 @@
 #include "storage/state/acl/sign_on_export.hpp"
 #include "storage/state/kv/key_restorer.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
+#include "storage/state/quota/growth.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -63,6 +65,7 @@ struct restoring {
   std::unique_ptr<restore_spool> spool;
   std::string left_out; // reported to the client
   std::vector<std::string> findings;
+  std::uint64_t state_bytes = 0;
   std::uint64_t next = 0;
   model::stamp when;
   caf::typed_response_promise<http::rendered_ptr> promise;
@@ -157,6 +160,11 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
                  "feature (see 'praetor operator features')");
   if (job->spool->is_written()) {
     self->state.parts.release_memory();
+    if (auto ok = check_restore_memory(*self->state.parts.cluster_state,
+                                       job->state_bytes,
+                                       job->spool->compressed_bytes());
+        !ok)
+      return reject(500, ok.failure().text);
     return send_next(self, job);
   }
   request(self, snapshot_archiver_actor(self), at::flush::value)
@@ -198,6 +206,7 @@ restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
   const auto& parts = self->state.parts;
   auto job = std::make_shared<restoring>();
   job->id = parts.make_id();
+  job->state_bytes = storage::state_memory(archive.state);
   job->spool = std::make_unique<restore_spool>(std::move(archive.state),
                                                *parts.disk, parts.data_dir);
   job->left_out = std::move(archive.left_out);

@@ -1,6 +1,7 @@
 #include "actors/backup/state_archive.hpp"
 
 #include "actors/backup/consul_tools.hpp"
+#include "actors/backup/restore_memory.hpp"
 #include "actors/backup/state_assessment.hpp"
 #include "actors/base/host_limits.hpp"
 #include "actors/base/log_line.hpp"
@@ -48,9 +49,7 @@ std::string listing(const std::map<std::string, std::uint64_t>& counts) {
 // A state takes at least the memory of its encoding. Small ones always pass,
 // because the resident memory includes free parts of the heap.
 status check_memory_for(std::uint64_t state_bytes) {
-  auto limit = uv_get_total_memory();
-  if (auto container = container_memory_max(); container > 0)
-    limit = std::min(limit, container);
+  auto limit = usable_memory();
   std::size_t resident = 0;
   if (state_bytes <= limit / 8 || limit == 0 ||
       uv_resident_set_memory(&resident) != 0)
@@ -128,6 +127,9 @@ status archive_decoder::feed(std::string_view bytes) {
 status archive_decoder::decode(const http::state_chunk& chunk) {
   if (!memory_check_)
     memory_check_ = check_memory_for(chunk.state_size);
+  // Small records take many times their encoding.
+  if (*memory_check_)
+    memory_check_ = check_decoding_memory(native_.partial());
   if (!*memory_check_)
     return *memory_check_;
   is_native_ = chunk.is_native;

@@ -181,6 +181,7 @@ struct limit_settings {
   span https_handshake_timeout = 5s;   // a slow loris holds no slot for long
   std::uint64_t kv_max_value_size = 524288; // a Raft entry stays small
   std::uint64_t txn_max_req_len = 524288;   // the same for a transaction
+  std::uint64_t storage_quota_bytes = 0;    // 0: derived from the memory
   /// From one address to a server, as Consul; an agent needs two. 0: no limit.
   int rpc_max_conns_per_client = 100;
   span rpc_handshake_timeout = 5s; // the same as for HTTPS

@@ -227,6 +227,9 @@ constexpr setting service_table[] = {
           "handshake."),
     FIXED("limits.kv_max_value_size", config.limits.kv_max_value_size,
           "Maximum size of a KV value, in bytes."),
+    FIXED("limits.storage_quota_bytes", config.limits.storage_quota_bytes,
+          "Maximum memory of a server's stored data, in bytes. 0 derives it "
+          "from the memory limit."),
     FIXED("limits.txn_max_req_len", config.limits.txn_max_req_len,
           "Maximum size of a transaction request, in bytes."),
     FIXED("unix_sockets.user", config.unix_sockets.user,

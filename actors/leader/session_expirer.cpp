@@ -9,6 +9,7 @@
 #include "storage/state/kv/reaping.hpp"
 #include "storage/state/mesh/expansions.hpp"
 #include "storage/state/migration/record.hpp"
+#include "storage/state/quota/growth.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -133,6 +134,9 @@ void submit_write(session_expirer_ptr self, proposal write,
     return done(model::outcome{.failure = no_leader()});
   if (auto rejection = refusal(state, command.what))
     return done(*std::move(rejection));
+  auto newest = state.readers->state.newest();
+  write.growth = storage::growth_of(*newest, command.what);
+  write.has_growing_output = storage::truncate_outputs(*newest, command.what);
   bool has_ttl = model::begins_time(command.what);
   if (has_ttl) {
     auto timed = with_time(state, std::move(command));

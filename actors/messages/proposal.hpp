@@ -4,6 +4,7 @@
 
 #include "protocol/base/result.hpp"
 #include "protocol/tracing/request_notes.hpp"
+#include "storage/state/quota/ledger.hpp"
 
 #include <memory>
 #include <string>
@@ -54,11 +55,16 @@ struct proposal {
   tracing::followed_write_ptr followed = {};
   /// Set by an agent. The `server_client` sends them beside the proposal.
   std::shared_ptr<const agent_credentials> credentials = {};
+  /// Set by the `session_expirer`, so that the Raft thread need not decode a
+  /// large command for the storage quota.
+  std::optional<storage::growth> growth = {};
+  bool has_growing_output = false; // of a check
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, proposal& x) {
-  auto& [data, needs_leader_check, followed, credentials] = x;
+  auto& [data, needs_leader_check, followed, credentials, growth,
+         has_growing_output] = x;
   if constexpr (Inspector::writes_state) {
     auto received = std::make_shared<std::string>();
     data.bytes_ = received;

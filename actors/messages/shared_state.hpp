@@ -8,6 +8,7 @@
 #include "actors/messages/gossip_status.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/messages/published_state.hpp"
+#include "actors/messages/quota_status.hpp"
 #include "actors/messages/raft_status.hpp"
 #include "actors/messages/shutdown_status.hpp"
 
@@ -22,6 +23,7 @@ struct shared_state {
   published_state state;
   raft_status raft;
   disk_status disk;
+  quota_status quota;
   gossip_status gossip;
   shutdown_status shutdown;
   mutable job_board jobs;

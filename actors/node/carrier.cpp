@@ -120,7 +120,7 @@ make_carrier(caf::actor_system& system, io::loop& on,
   chosen.tls = std::move(tls);
   chosen.on_accept = std::move(on_accept);
   chosen.for_servers = {raft_name, sessions_name, bootstrapper_name,
-                        acl_copier_name};
+                        acl_copier_name, quota_source_name};
   chosen.for_proven_servers = {gossip_tunnel_name, gateway_locator_name};
   chosen.for_strangers = {auto_config_server_name, enrollment_server_name};
   // With auto_config alone, the signer only renews certificates.

@@ -7,6 +7,7 @@
 #include "actors/agent/run_marker.hpp"
 #include "actors/backup/backup_keeper.hpp"
 #include "actors/backup/snapshot_archiver.hpp"
+#include "actors/base/host_limits.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
@@ -134,6 +135,12 @@ void node::parts::spawn_state() {
   made.remembered = {
       static_cast<std::uint64_t>(journal.bytes_max), journal.age_max,
       static_cast<std::uint64_t>(journal.key_versions), !config.dev_mode};
+  // If the disk cannot keep up, the whole history is in memory, and a snapshot
+  // retains another version of it.
+  if (auto& bytes = made.remembered.bytes;
+      bytes == storage::journal_bounds().bytes)
+    bytes = std::min(bytes, usable_memory() / 16);
+  made.storage_quota = storage_quota_of(config);
   made.time_of_day = wall_now;
   if (!config.dev_mode && !own_lab_machine)
     made.ttl_clock_path = config.data_dir + "/raft/ttl_clock";

@@ -79,6 +79,8 @@ void on_report(raft_peer_ptr self, const raft::report& news) {
   auto& state = self->state;
   measure_role(self, news.now);
   state.won.reset();
+  state.ledger.step_down();
+  state.quota_due = {};
   if (news.now == raft::role::leader) {
     log::info("agent.raft: election won: term={}", news.in_term.value);
     state.won = news.in_term;
@@ -300,6 +302,10 @@ void on_server_list(raft_peer_ptr self, const server_list& known) {
     };
     there.control = handle(io::priority::control);
     there.bulk = handle(io::priority::bulk);
+    if (state.readers->quota.own > 0)
+      there.quota_source =
+          caf::actor_cast<quota_source_actor>(state.carrier->reach(
+              one.address, quota_source_name, io::priority::control));
   }
   state.roster_seen.reset();
   say_leader(self, state.core->leader());
@@ -321,6 +327,7 @@ void on_applied(raft_peer_ptr self, const applied& done, term reached,
   answer_proposers(self, done);
   bool led = self->state.leads;
   on_caught_up(self, reached);
+  settle_quota(self->state);
   if (changed_members)
     announce(self);
   if (led && !changed_members)

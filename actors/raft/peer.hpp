@@ -17,6 +17,11 @@ namespace praetor::actors {
 /// The name under which carriers know a server's Raft peer.
 inline constexpr auto raft_name = caf::atom("raft");
 
+/// Reports a server's storage quota to the other servers.
+using quota_source_actor =
+    caf::typed_actor<caf::replies_to<at::read>::with<std::uint64_t>>;
+inline constexpr auto quota_source_name = caf::atom("quota");
+
 /// How often the core is told the time: a fraction of the shortest election. A
 /// server whose election is still far waits longer.
 inline constexpr span raft_tick = std::chrono::milliseconds(20);
@@ -73,6 +78,9 @@ struct raft_neighbour {
   std::string address;
   raft_peer_actor control;
   raft_peer_actor bulk;
+  quota_source_actor quota_source;
+  std::uint64_t quota = 0; // 0: unknown
+  instant quota_due{};     // of the next request
 };
 
 struct raft_peer_parts {
@@ -190,6 +198,12 @@ struct raft_peer_state : raft_peer_parts {
   std::shared_ptr<const model::roster> roster_seen;
   term journal_ended; // the term in which we did that last
 
+  // -- the storage quota
+  storage::quota_ledger ledger;
+  std::string quota_server; // the name of the one with the lowest quota
+  instant quota_due{};
+  modify_index reapable = 0; // the newest index at the previous poll
+
   // -- what is measured
   std::deque<proposed_entries> proposed; // and not committed yet; leader only
   raft::role role = raft::role::follower;
@@ -255,6 +269,18 @@ void await_next_leader(raft_peer_ptr self);
 void expire_undecided(raft_peer_ptr self);
 /// Fails all writes, as this server cannot learn their outcome.
 void fail_proposers(raft_peer_ptr self, const char* why);
+
+// -- peer_quota.cpp
+
+/// Returns the bytes to charge for the write, or rejects it. May replace `data`
+/// with a command whose check outputs are truncated.
+result<std::uint64_t> fit_into_quota(raft_peer_state& state,
+                                     const proposal& write,
+                                     admitted_command& data);
+/// Updates the ledger from the applied state.
+void settle_quota(raft_peer_state& state);
+/// Polls the voters' quotas, and reports to `doctor`.
+void watch_quota(raft_peer_ptr self);
 
 // -- peer_ticks.cpp
 

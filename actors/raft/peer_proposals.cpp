@@ -63,13 +63,18 @@ void append(raft_peer_ptr self, const proposal& given,
                                  std::to_string(apply_backlog_bytes_max >> 20) +
                                  " MiB of writes left to apply, which is the "
                                  "limit; try again later"));
-  const auto& bytes = given.data.shared();
+  auto data = given.data;
+  auto growth = fit_into_quota(state, given, data);
+  if (!growth)
+    return refuse(promise, growth.failure());
+  const auto& bytes = data.shared();
   bool has_journal = state.wall && !state.readers->gossip.has_older_servers();
   auto index =
       state.core->propose(has_journal ? model::stamped(bytes, state.wall())
                                       : model::unstamped(bytes));
   if (!index)
     return refuse(promise, index.failure());
+  state.ledger.charge(*index, *growth);
   auto [slot, is_new] = state.proposers.try_emplace(*index);
   // Our entry of an earlier term is gone here, but another server may have it.
   if (!is_new)

@@ -69,9 +69,12 @@ bool snapshot_is_due(const raft_peer_state& state) {
           raft::catch_up_bytes_factor * trailing_bytes_of(state))
     return false;
   auto applied = state.core->applied_index();
+  // A restart holds the snapshot and the log after it in memory.
+  auto log_bytes_max = state.snapshot_bytes;
+  if (auto quota = state.readers->quota.own; quota > 0)
+    log_bytes_max = std::clamp(quota / 2, log_bytes_max / 2, log_bytes_max);
   if (state.snapshots_owed > 0 ||
-      state.bytes_since >=
-          std::max(state.rules.log_bytes_max, state.snapshot_bytes))
+      state.bytes_since >= std::max(state.rules.log_bytes_max, log_bytes_max))
     return true;
   return applied.value - state.snapshot_index.value >= state.rules.entries &&
          state.time->now() >= state.snapshot_due;
@@ -121,7 +124,7 @@ void on_local_snapshot(raft_peer_ptr self,
   perform(self);
 }
 
-// Only one request is outstanding, because each holds a state in memory.
+// Only one request is outstanding, because each holds a journal in memory.
 void store_history_if_due(raft_peer_ptr self, bool has_more = false) {
   auto& state = self->state;
   if (!state.snapshots || state.is_storing_history)
@@ -134,7 +137,10 @@ void store_history_if_due(raft_peer_ptr self, bool has_more = false) {
       (std::exchange(state.history_batch, batch) == batch && !has_more))
     return;
   state.is_storing_history = true;
-  request(self, state.snapshots, at::save::value, std::move(newest).shared())
+  // The whole state would retain all records that are overwritten meanwhile.
+  auto history = std::make_shared<storage::state>();
+  history->journal = newest->journal;
+  request(self, state.snapshots, at::save::value, state_ptr(std::move(history)))
       .then(
           [self](bool is_more_waiting) {
             self->state.is_storing_history = false;

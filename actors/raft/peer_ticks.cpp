@@ -55,6 +55,7 @@ void tick(raft_peer_ptr self) {
   snapshot_if_due(self);
   observe_health(self);
   watch_disk(self);
+  watch_quota(self);
   warn_without_leader(self);
   tick_after(self, time_to_tick(*state.core, state.time->now()));
 }

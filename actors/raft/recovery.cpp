@@ -1,5 +1,6 @@
 #include "actors/raft/recovery.hpp"
 
+#include "actors/base/host_limits.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
@@ -10,6 +11,7 @@
 #include "storage/disk/memory_disk.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/recovery.hpp"
+#include "storage/state/quota/ledger.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -43,10 +45,13 @@ raft::settings make_settings(const agent_config& config,
   chosen.self = node_id;
   chosen.election_timeout = election_timeout_of(config);
   chosen.heartbeat = heartbeat_of(config);
-  chosen.uncommitted_bytes_max = uncommitted_bytes_max;
+  chosen.uncommitted_bytes_max = std::clamp<std::size_t>(
+      usable_memory() / 24, 2 * model::command_bytes_max,
+      uncommitted_bytes_max);
   chosen.proposal_bytes_max = model::command_bytes_max;
   if (!config.dev_mode)
-    chosen.resident_bytes_max = resident_log_bytes_max;
+    chosen.resident_bytes_max =
+        std::min(resident_log_bytes_max, usable_memory() / 64);
   return chosen;
 }
 
@@ -366,6 +371,13 @@ result<recovered_server> recover(const agent_config& config,
     return named(directory, ok.failure());
   log::info("agent.raft: deleted {} after a successful recovery", path);
   return made;
+}
+
+std::uint64_t storage_quota_of(const agent_config& config) {
+  if (config.limits.storage_quota_bytes > 0)
+    return config.limits.storage_quota_bytes;
+  // With -dev, the snapshots and the history are in memory too.
+  return storage::default_quota(usable_memory()) / (config.dev_mode ? 2 : 1);
 }
 
 } // namespace praetor::actors

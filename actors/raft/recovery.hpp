@@ -59,4 +59,7 @@ result<recovered_server> recover(const agent_config& config,
 result<recovered_server> recover(const agent_config& config,
                                  const std::string& node_id);
 
+/// The configured storage quota, or the default for this process's memory.
+std::uint64_t storage_quota_of(const agent_config& config);
+
 } // namespace praetor::actors

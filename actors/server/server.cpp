@@ -95,6 +95,17 @@ void spawn_coordinates(server_parts& from, server& made) {
                                     coordinate_batcher, std::move(parts));
 }
 
+struct quota_source_state {
+  quota_source_state() = default;
+  static inline const char* name = "quota_source";
+};
+
+quota_source_actor::behavior_type
+quota_source(io::pinned_ptr<quota_source_actor, quota_source_state>,
+             std::uint64_t quota) {
+  return {[quota](at::read) { return quota; }};
+}
+
 std::optional<state_update> without_locks(const state_update& update) {
   return state_update{update.state, update.changes, {}};
 }
@@ -112,6 +123,8 @@ server spawn_server(server_parts parts) {
   recovered.journal.set_bounds(parts.remembered);
   made.readers->state.publish(parts.disposer->share(std::move(recovered)));
   made.readers->raft.set_recovered_index(last.value);
+  made.readers->quota.own = parts.storage_quota;
+  made.readers->quota.lowest = parts.storage_quota;
   made.readers->metrics = parts.collected;
   made.readers->damaged_history_files = parts.recovered.damaged_history_files;
   spawn_state_machine(parts, made);
@@ -142,6 +155,11 @@ server spawn_server(server_parts parts) {
     parts.carrier->offer(raft_name, actor_cast<caf::actor>(made.raft));
     parts.carrier->offer(sessions_name, actor_cast<caf::actor>(made.sessions));
   }
+  if (parts.carrier && parts.storage_quota > 0)
+    parts.carrier->offer(
+        quota_source_name,
+        actor_cast<caf::actor>(io::spawn_on(system, parts.where, quota_source,
+                                            parts.storage_quota)));
   return made;
 }
 

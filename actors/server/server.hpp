@@ -48,6 +48,7 @@ struct server_parts {
   std::function<wall_ns()> time_of_day;
   std::string ttl_clock_path;        // empty: a restart goes by `time_of_day`
   std::shared_ptr<trace_log> traces; // null: none are made
+  std::uint64_t storage_quota = 0;   // in bytes; 0: none
   span leader_wait = leader_wait_default;
   span coordinates_wait = coordinate_period;
   /// Gives the disk writers, which block, a thread each. Off in the simulator,

@@ -117,6 +117,8 @@ public:
 
   /// The part of the journal that was decoded so far.
   const journal& history() const { return made_.journal; }
+  /// The records that were decoded so far.
+  const state& partial() const { return made_; }
   /// Takes the next bytes. After an error, every further call returns the same.
   status feed(std::string_view bytes);
   /// The state, if the stream was complete.

@@ -5,7 +5,7 @@
 
 #include "protocol/base/result.hpp"
 #include "protocol/model/records.hpp"
-#include "storage/state/radix_tree.hpp"
+#include "storage/state/quota/sized_tree.hpp"
 
 namespace praetor::storage {
 
@@ -13,6 +13,8 @@ class limit_table {
 public:
   bool empty() const { return by_name_.empty(); }
   std::size_t size() const { return by_name_.size(); }
+  /// The estimated memory, for the storage quota.
+  std::uint64_t bytes() const { return 2 * by_end_.bytes(); }
   /// Null if it lasts until it is removed. Valid until this table changes.
   const model::time_limit* find(std::string_view name) const {
     return by_name_.find(name);
@@ -55,7 +57,7 @@ private:
 
   radix_tree<model::time_limit> by_name_;
   /// The end as eight bytes, the highest first, then the name.
-  radix_tree<bool> by_end_;
+  sized_tree<bool> by_end_;
   modify_index renewed_ = 0;
 };
 

@@ -11,6 +11,7 @@
 #include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
+#include "storage/state/quota/growth.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -80,6 +81,10 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back(
         {"raft.fsm.lag_ms", gauge_units<std::chrono::milliseconds>(
                                 context.published->raft.apply_lag())});
+    auto newest = context.published->state.newest();
+    gauges.push_back(
+        {"state.quota.used_bytes", storage::state_memory(*newest)});
+    gauges.push_back({"state.quota.limit_bytes", context.published->quota.own});
     const auto& disk = context.published->disk;
     gauges.push_back({"raft.disk.read_failures", disk.read_failures()});
     gauges.push_back(

@@ -39,6 +39,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full."
           action: "Free up disk space: a full server cannot accept writes."
+      - alert: PraetorStorageNearlyFull
+        expr: consul_state_quota_used_bytes/consul_state_quota_limit_bytes > .75
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Stored data nears the quota of {{ $labels.instance }}."
+          action: "Delete unused data, or give the server more memory."
       - alert: PraetorAuditLinesLost
         expr: increase(consul_audit_lost[10m]) > 0
         labels: {severity: critical}

@@ -7,7 +7,7 @@
 #include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
 #include "storage/state/acl/used_logins.hpp"
-#include "storage/state/radix_tree.hpp"
+#include "storage/state/quota/sized_tree.hpp"
 
 namespace praetor::storage {
 
@@ -21,6 +21,7 @@ public:
   ptr get(std::string_view key) const { return by_key_.get(key); }
   ptr get_other(std::string_view other) const { return by_other_.get(other); }
   std::size_t size() const { return by_key_.size(); }
+  std::uint64_t bytes() const { return by_key_.bytes(); }
   const radix_tree<ptr>& records() const { return by_key_; }
   const radix_tree<ptr>& by_other() const { return by_other_; }
 
@@ -47,7 +48,7 @@ public:
   }
 
 private:
-  radix_tree<ptr> by_key_;
+  sized_tree<ptr> by_key_;
   radix_tree<ptr> by_other_;
 };
 
@@ -94,6 +95,11 @@ public:
   std::size_t size() const {
     return tokens_.size() + policies_.size() + roles_.size() +
            binding_rules_.size() + auth_methods_.size();
+  }
+  /// The estimated memory, for the storage quota.
+  std::uint64_t bytes() const {
+    return tokens_.bytes() + policies_.bytes() + roles_.bytes() +
+           binding_rules_.bytes() + auth_methods_.bytes();
   }
   /// Whether any token has expired.
   bool has_expired(wall_ns now) const;

@@ -11,9 +11,9 @@ namespace praetor::storage {
 namespace {
 
 // `key_of` returns "" for a record that the index leaves out.
-template <class Pointer, class KeyOf>
-void update_catalog_index(radix_tree<Pointer>& index, const Pointer& old,
-                          const Pointer& next, KeyOf key_of) {
+template <class Tree, class Pointer, class KeyOf>
+void update_catalog_index(Tree& index, const Pointer& old, const Pointer& next,
+                          KeyOf key_of) {
   auto old_key = old ? key_of(*old) : std::string();
   auto next_key = next ? key_of(*next) : std::string();
   if (!old_key.empty() && old_key != next_key)

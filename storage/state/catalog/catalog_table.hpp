@@ -9,7 +9,7 @@
 #include "protocol/model/query.hpp"
 #include "storage/state/catalog/instance_census.hpp"
 #include "storage/state/catalog/tag_census.hpp"
-#include "storage/state/radix_tree.hpp"
+#include "storage/state/quota/sized_tree.hpp"
 
 namespace praetor::storage {
 
@@ -76,6 +76,11 @@ public:
   service_ptr owner_of(const model::service& instance) const;
 
   // -- counters ---------------------------------------------------------------
+  /// The estimated memory, for the storage quota.
+  std::uint64_t bytes() const {
+    return nodes_.bytes() + services_.bytes() + checks_.bytes() +
+           sessions_.bytes() + coordinates_.bytes() + connect_changed_.bytes();
+  }
   model::usage_counts usage() const;
   std::size_t service_name_count() const { return service_names_.size(); }
   std::size_t ttl_session_count() const { return ttl_sessions_; }
@@ -212,19 +217,19 @@ private:
   std::vector<std::string> tags_of(const std::string& name,
                                    std::size_t count) const;
 
-  radix_tree<node_ptr> nodes_;             // folded name
+  sized_tree<node_ptr> nodes_;             // folded name
   radix_tree<std::string> node_ids_;       // folded id -> folded name
-  radix_tree<service_ptr> services_;       // folded node \0 id
+  sized_tree<service_ptr> services_;       // folded node \0 id
   radix_tree<service_ptr> by_name_;        // folded name \0 folded node \0 id
   radix_tree<service_ptr> by_connect_;     // folded target \0 folded node \0 id
-  radix_tree<check_ptr> checks_;           // folded node \0 id
+  sized_tree<check_ptr> checks_;           // folded node \0 id
   radix_tree<check_ptr> service_checks_;   // folded node \0 service \0 id
   radix_tree<check_ptr> named_checks_;     // folded name \0 folded node \0 id
-  radix_tree<session_ptr> sessions_;       // id
+  sized_tree<session_ptr> sessions_;       // id
   radix_tree<session_ptr> node_sessions_;  // folded node \0 id
-  radix_tree<coordinate_ptr> coordinates_; // folded node \0 folded segment
+  sized_tree<coordinate_ptr> coordinates_; // folded node \0 folded segment
   radix_tree<modify_index> service_changed_; // folded name
-  radix_tree<modify_index> connect_changed_; // folded target
+  sized_tree<modify_index> connect_changed_; // folded target
   radix_tree<node_ptr> node_addresses_;      // address \0 folded node
   radix_tree<service_ptr> by_address_;       // address \0 folded node \0 id
   radix_tree<service_ptr> by_kind_;          // kind \0 folded node \0 id

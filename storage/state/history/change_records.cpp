@@ -5,6 +5,7 @@
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
+#include "storage/state/quota/record_bytes.hpp"
 
 #include <algorithm>
 
@@ -101,7 +102,18 @@ modify_index modify_index_of(model::change_kind kind, const void* record) {
 }
 
 std::uint64_t change_cost(const model::change& change) {
-  return sizeof(change) + version_bytes(change.kind, change.before.get());
+  auto bytes = version_bytes(change.kind, change.before.get());
+  // Long lists of short items take many times their encoding in memory.
+  if (change.kind != model::change_kind::key && bytes > small_record_bytes_max)
+    model::with_type(change.kind, [&](auto type) {
+      using record_type = typename decltype(type)::type;
+      if constexpr (model::among<record_type, model::node, model::service,
+                                 model::check, model::session,
+                                 model::config_entry>)
+        bytes = std::max(bytes, record_bytes(*change.old<record_type>()) / 2);
+      return true;
+    });
+  return sizeof(change) + bytes;
 }
 
 bool is_large_record(model::change_kind kind, const void* record) {

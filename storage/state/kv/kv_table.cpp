@@ -120,6 +120,8 @@ void kv_table::put(modify_index at, model::kv_entry&& entry,
   auto* old = entries_.find(entry.key);
   entry.created = old ? (*old)->created : at;
   entry.modified = at;
+  entry_bytes_ += record_bytes(entry);
+  entry_bytes_ -= old ? record_bytes(**old) : 0;
   if (old && (*old)->session && (*old)->session != entry.session)
     held_.erase(held_key(*(*old)->session, entry.key));
   if (entry.session)
@@ -146,7 +148,9 @@ void kv_table::record_removal(modify_index at, const entry_ptr& entry,
     held_.erase(held_key(*entry->session, key));
   changes.keys.push_back(key);
   changes.entries.push_back({entry, nullptr});
-  tombstones_.put(key, at);
+  entry_bytes_ -= record_bytes(*entry);
+  if (tombstones_.put(key, at))
+    tombstone_bytes_ += index_bytes(key.size());
   limits_.erase(key);
   last_changed_ = at;
 }
@@ -226,6 +230,10 @@ std::vector<std::string> kv_table::end_session(modify_index at,
 }
 
 void kv_table::reap_tombstones(modify_index upto) {
+  tombstones_.each_upto(upto, [&](const std::string& key) {
+    tombstone_bytes_ -= index_bytes(key.size());
+    return true;
+  });
   tombstones_.erase_upto(upto);
 }
 
@@ -245,6 +253,7 @@ status kv_table::restore(model::kv_entry entry) {
     return fail(errc::corrupt, "key \"" + entry.key + "\" occurs twice");
   if (entry.session)
     held_.put(held_key(*entry.session, entry.key), true);
+  entry_bytes_ += record_bytes(entry);
   auto key = entry.key;
   entries_.put(key, std::make_shared<const model::kv_entry>(std::move(entry)));
   return {};
@@ -258,6 +267,7 @@ status kv_table::restore_tombstone(const std::string& key, modify_index at) {
                                    std::to_string(last_changed_));
   if (tombstones_.find(key))
     return fail(errc::corrupt, "tombstone of \"" + key + "\" occurs twice");
+  tombstone_bytes_ += index_bytes(key.size());
   tombstones_.put(key, at);
   return {};
 }
@@ -276,14 +286,17 @@ void kv_table::raise_last_changed(modify_index at) {
 }
 
 void kv_table::erase(const std::string& key) {
-  if (auto old = get(key); old && old->session)
+  auto old = get(key);
+  entry_bytes_ -= old ? record_bytes(*old) : 0;
+  if (old && old->session)
     held_.erase(held_key(*old->session, key));
   entries_.erase(key);
   limits_.erase(key);
 }
 
 status kv_table::replace_tombstone(const std::string& key, modify_index at) {
-  tombstones_.erase(key);
+  if (tombstones_.erase(key))
+    tombstone_bytes_ -= index_bytes(key.size());
   return restore_tombstone(key, at);
 }
 
@@ -294,7 +307,13 @@ void kv_table::check_invariants() const {
     return true;
   });
   std::size_t held = 0;
+  std::uint64_t counted = 0;
+  tombstones_.each("", [&](const std::string& key, modify_index) {
+    counted += index_bytes(key.size());
+    return true;
+  });
   each("", [&](const entry_ptr& entry) {
+    counted += record_bytes(*entry);
     PRAETOR_ASSERT(entry->created <= entry->modified);
     PRAETOR_ASSERT(entry->modified <= last_changed_);
     if (entry->session) {
@@ -304,6 +323,7 @@ void kv_table::check_invariants() const {
     return true;
   });
   PRAETOR_ASSERT(held == held_.size());
+  PRAETOR_ASSERT(counted == entry_bytes_ + tombstone_bytes_);
 }
 
 } // namespace praetor::storage

@@ -48,6 +48,11 @@ public:
   modify_index last_changed() const { return last_changed_; }
   const auto& entries() const { return entries_; }
   std::size_t size() const { return entries_.size(); }
+  /// The estimated memory, for the storage quota.
+  std::uint64_t bytes() const {
+    return entry_bytes_ + tombstone_bytes_ + limits_.bytes();
+  }
+  std::uint64_t tombstone_bytes() const { return tombstone_bytes_; }
   std::size_t tombstones() const { return tombstones_.size(); }
 
   /// Applies a write; false if its condition did not hold. `session_lives` says
@@ -139,6 +144,8 @@ private:
   radix_tree<bool> held_; // "session\0key"
   limit_table limits_;
   modify_index last_changed_ = 0;
+  std::uint64_t entry_bytes_ = 0;
+  std::uint64_t tombstone_bytes_ = 0;
 };
 
 } // namespace praetor::storage

@@ -9,7 +9,7 @@
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query.hpp"
 #include "storage/state/mesh/federation_table.hpp"
-#include "storage/state/radix_tree.hpp"
+#include "storage/state/quota/sized_tree.hpp"
 #include "storage/state/virtual_ips/table.hpp"
 
 namespace praetor::storage {
@@ -38,6 +38,8 @@ public:
   /// Null until the first leader has created the CA.
   const model::mesh_authority_ptr& authority() const { return authority_; }
 
+  /// The estimated memory, for the storage quota.
+  std::uint64_t bytes() const { return entries_.bytes() + intentions_.bytes(); }
   auto& entry_records() const { return entries_; }
   auto& intention_records() const { return intentions_; }
   modify_index entries_changed() const { return indexes_.entries; }
@@ -82,8 +84,8 @@ private:
 
   void insert(const model::intention_ptr& record);
 
-  radix_tree<model::config_entry_ptr> entries_; // kind / folded name
-  radix_tree<model::intention_ptr> intentions_; // folded id
+  sized_tree<model::config_entry_ptr> entries_; // kind / folded name
+  sized_tree<model::intention_ptr> intentions_; // folded id
   radix_tree<model::intention_ptr> by_ends_;    // destination, source, id
   model::mesh_authority_ptr authority_;
   table_indexes indexes_;

@@ -6,7 +6,7 @@
 
 #include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
-#include "storage/state/radix_tree.hpp"
+#include "storage/state/quota/sized_tree.hpp"
 
 namespace praetor::storage {
 
@@ -21,6 +21,8 @@ public:
   /// What stands for the name or id, a template rendered for it.
   result<model::prepared_query> resolve(std::string_view name_or_id,
                                         model::pattern_compiler compile) const;
+  /// The estimated memory, for the storage quota.
+  std::uint64_t bytes() const { return by_id_.bytes(); }
   modify_index changed() const { return changed_; }
   const radix_tree<query_ptr>& records() const { return by_id_; }
 
@@ -54,7 +56,7 @@ private:
   void link(const query_ptr& one);
   void unlink(const model::prepared_query& old);
 
-  radix_tree<query_ptr> by_id_;        // folded id
+  sized_tree<query_ptr> by_id_;        // folded id
   radix_tree<std::string> by_name_;    // folded name -> folded id
   radix_tree<std::string> templates_;  // folded name, perhaps empty -> id
   radix_tree<std::string> by_session_; // folded session \0 folded id -> id

@@ -1,0 +1,181 @@
+// Enforces the storage quota where every write enters the log. All servers have
+// the same data, so they only need to exchange their quotas.
+
+#include "actors/base/log_line.hpp"
+#include "actors/raft/peer.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/admit.hpp"
+#include "protocol/base/errors.hpp"
+#include "storage/state/quota/growth.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+constexpr span quota_interval = std::chrono::seconds(1);
+// Servers of earlier releases have no quota to report.
+constexpr span quota_lookup_retry = std::chrono::seconds(30);
+
+constexpr const char* quota_advice =
+    "Delete unused data, or give the server more memory or a higher "
+    "limits.storage_quota_bytes. See docs/storage-quota.md.";
+constexpr job_kind quota_warning_job{.name = "storage-quota",
+                                     .problem =
+                                         "Stored data exceeds 75% of the quota",
+                                     .advice = quota_advice,
+                                     .grace = {}};
+constexpr job_kind quota_rejection_job{.name = "storage-full",
+                                       .problem =
+                                           "The storage quota rejects writes",
+                                       .advice = quota_advice,
+                                       .level = health::severity::error,
+                                       .grace = {},
+                                       .expiry = std::chrono::minutes(1),
+                                       .is_leader_only = true};
+
+std::string describe_quota_use(std::uint64_t used, std::uint64_t quota) {
+  constexpr double mebibyte = 1U << 20U;
+  return fmt::format("{:.1f} of {:.1f} MiB are in use",
+                     static_cast<double>(used) / mebibyte,
+                     static_cast<double>(quota) / mebibyte);
+}
+
+bool is_near_quota(std::uint64_t used, std::uint64_t quota) {
+  return used > quota / 4 * 3;
+}
+
+void find_lowest_quota(raft_peer_state& state) {
+  auto lowest = state.readers->quota.own;
+  state.quota_server = state.own_name;
+  for (const auto& [id, server] : state.neighbours)
+    if (server.quota > 0 && server.quota < lowest &&
+        state.core->members().is_voter(id)) {
+      lowest = server.quota;
+      state.quota_server = server.name;
+    }
+  state.readers->quota.lowest = lowest;
+  settle_quota(state);
+}
+
+// A server that is down retains its quota, because it must be able to return.
+void request_quota(raft_peer_ptr self, const node_id& id) {
+  auto& state = self->state;
+  auto found = state.neighbours.find(id);
+  if (found == state.neighbours.end() || !found->second.quota_source ||
+      state.time->now() < found->second.quota_due)
+    return;
+  found->second.quota_due = state.time->now() + quota_lookup_retry;
+  request(self, found->second.quota_source, at::read::value)
+      .then(
+          [self, id](std::uint64_t quota) {
+            auto& server = self->state.neighbours.at(id);
+            server.quota_due = {};
+            if (std::exchange(server.quota, quota) != quota)
+              find_lowest_quota(self->state);
+          },
+          [self, id](caf::error& cause) {
+            if (cause != caf::sec::remote_lookup_failed)
+              self->state.neighbours.at(id).quota_due = {};
+          });
+}
+
+// Deleting keys must free their space sooner than tombstones usually expire.
+// Blocking queries still get one interval to see the deletion.
+void reap_for_space(raft_peer_ptr self, const storage::state& current) {
+  auto& state = self->state;
+  auto upto = std::exchange(state.reapable, storage::newest_index(current));
+  const std::uint64_t quota = state.readers->quota.lowest;
+  auto used = storage::state_memory(current);
+  auto is_ripe = [&](const auto& shard) {
+    return shard.oldest_tombstone() <= upto;
+  };
+  if (state.leads && !state.refused_save && is_near_quota(used, quota) &&
+      storage::tombstone_bytes(current) > quota - std::min(quota, used) &&
+      std::ranges::any_of(current.shards, is_ripe) &&
+      append_own(state, model::reap_tombstones{upto}))
+    flush_soon(self);
+}
+
+error reject_for_quota(const raft_peer_state& state, std::uint64_t needed) {
+  auto usage =
+      describe_quota_use(state.ledger.used(), state.readers->quota.lowest) +
+      " (limits.storage_quota_bytes of server " + state.quota_server + ")";
+  state.measured->count("state.quota.rejected", state.time->now());
+  state.readers->jobs.fail(quota_rejection_job, usage);
+  return fail(errc::unavailable, "storage quota exceeded: the write needs " +
+                                     std::to_string(needed) + " bytes, but " +
+                                     usage +
+                                     "; delete data or raise the quota");
+}
+
+} // namespace
+
+void settle_quota(raft_peer_state& state) {
+  if (state.readers->quota.own == 0 || !state.core->is_leader())
+    return;
+  auto newest = state.readers->state.newest();
+  state.ledger.settle({newest->applied}, storage::state_memory(*newest));
+  // The size of the data is unknown until the earlier terms are applied.
+  if (state.leads)
+    state.ledger.set_quota(state.readers->quota.lowest);
+}
+
+result<std::uint64_t> fit_into_quota(raft_peer_state& state,
+                                     const proposal& write,
+                                     admitted_command& data) {
+  if (state.readers->quota.own == 0 || !state.core->is_leader())
+    return std::uint64_t{0};
+  const auto& ledger = state.ledger;
+  auto growth =
+      write.growth ? write.growth : ledger.rough_growth(data.shared()->size());
+  if (state.leads && growth && ledger.admits(*growth))
+    return growth->bytes;
+  if (state.leads && growth && !write.has_growing_output)
+    return reject_for_quota(state, growth->bytes);
+  auto command = model::decode_logged(*data);
+  if (!command) // of a later release; the applier reports it
+    return std::uint64_t{0};
+  auto newest = state.readers->state.newest();
+  auto needed = storage::growth_of(*newest, command->what);
+  if (!state.leads && needed.bytes > 0)
+    return no_leader(); // the sender retries once the state has caught up
+  if (!ledger.admits(needed) &&
+      storage::truncate_outputs(*newest, command->what)) {
+    needed = storage::growth_of(*newest, command->what);
+    auto truncated = admit(std::move(command->what), command_origin::server,
+                           *state.readers, command->when);
+    if (!truncated)
+      return truncated.failure();
+    data = truncated->data;
+  }
+  if (!ledger.admits(needed))
+    return reject_for_quota(state, needed.bytes);
+  return needed.bytes;
+}
+
+void watch_quota(raft_peer_ptr self) {
+  auto& state = self->state;
+  auto& shared = *state.readers;
+  if (shared.quota.own == 0 || state.time->now() < state.quota_due)
+    return;
+  state.quota_due = state.time->now() + quota_interval;
+  for (const auto& id : state.core->members().voters)
+    request_quota(self, id);
+  auto newest = shared.state.newest();
+  // A restored state meets the quota anew, so that it has its reserves.
+  if (newest->restored > state.reapable)
+    state.ledger.set_quota(UINT64_MAX);
+  find_lowest_quota(state);
+  auto used = storage::state_memory(*newest);
+  if (is_near_quota(used, shared.quota.own))
+    shared.jobs.fail(quota_warning_job,
+                     describe_quota_use(used, shared.quota.own));
+  else
+    shared.jobs.succeed(quota_warning_job);
+  if (!is_near_quota(used, shared.quota.lowest))
+    shared.jobs.forget(quota_rejection_job);
+  reap_for_space(self, *newest);
+}
+
+} // namespace praetor::actors
