@@ -187,6 +187,8 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
     return "virtual IPs or peerings require the current-api";
   if (lacks(feature_id::enrollment) && archived.enrollment)
     return "agent CA requires the enrollment";
+  if (lacks(feature_id::client_limits) && archived.client_limits)
+    return "rate limits require the client-limits";
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
+#include "storage/state/clients/limits.hpp"
 
 #include <algorithm>
 
@@ -41,6 +42,7 @@ std::vector<wall_ns> ends_until(const storage::state& now, wall_ns upto) {
     });
   };
   add_from(now.session_limits);
+  add_from(storage::client_limits_of(now).deadlines);
   for (auto& shard : now.shards)
     add_from(shard.limits());
   std::sort(ends.begin(), ends.end());
@@ -57,6 +59,7 @@ std::optional<wall_ns> first_end(const storage::state& now) {
     });
   };
   look_at(now.session_limits);
+  look_at(storage::client_limits_of(now).deadlines);
   for (auto& shard : now.shards)
     look_at(shard.limits());
   return first;

@@ -195,6 +195,8 @@ wall_ns ttl_time_in(const model::command& command) {
     return operation->asked_at;
   if (auto* create = std::get_if<model::session_create>(&command))
     return create->asked_at;
+  if (auto* limit = std::get_if<model::client_limit_set>(&command))
+    return limit->asked_at;
   return std::get<model::session_renew>(command).asked_at;
 }
 

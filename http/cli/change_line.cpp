@@ -90,6 +90,9 @@ std::string differences(const json::object& before, const json::object& after) {
 std::string summary(std::string_view kind, const json::value& record) {
   if (kind == "check")
     return text_of(record, "Status");
+  if (kind == "rate-limit")
+    return std::to_string(number_of(record, "Rate")) + "/s for " +
+           text_of(record, "TTL");
   auto address = text_of(record, "Address");
   if (kind != "service")
     return address;

@@ -1,6 +1,7 @@
 #include "http/records/encode_change.hpp"
 
 #include "http/records/mesh/encode_mesh.hpp"
+#include "http/records/operator/client_limits.hpp"
 #include "http/records/operator/encode_operator.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/change_types.hpp"
@@ -57,6 +58,9 @@ void write_shown(json_writer& json, const model::intention& x) {
   write(json, x);
 }
 void write_shown(json_writer& json, const model::autopilot_config& x) {
+  write(json, x);
+}
+void write_shown(json_writer& json, const model::client_limit& x) {
   write(json, x);
 }
 

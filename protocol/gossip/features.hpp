@@ -42,6 +42,8 @@ inline constexpr std::array features = {
             "custom ACL policy templates"},
     feature{"single-sign-on", "ft_so", "single_sign_on_since",
             "auth methods of type oidc, and the users of tokens and changes"},
+    feature{"client-limits", "ft_cl", "client_limits_since",
+            "rate limits for tokens and hosts"},
 };
 
 /// The value of a server that never ran an earlier release.

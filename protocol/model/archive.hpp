@@ -160,6 +160,17 @@ void fields(Archive& a, T& x) {
   a.number(in_term);
 }
 
+template <class Archive, is_a<client_limit> T>
+void fields(Archive& a, T& x) {
+  auto& [id, rate, ttl, expires, created, modified] = x;
+  a.text(id);
+  a.number(rate);
+  a.time(ttl);
+  a.wide(expires);
+  a.number(created);
+  a.number(modified);
+}
+
 template <class Archive, is_a<roster> T>
 void fields(Archive& a, T& x) {
   auto& [leader, servers] = x;

@@ -14,7 +14,7 @@ namespace {
 constexpr std::array kind_names = {
     "key",         "node",      "service", "check",  "session", "query",
     "config",      "intention", "token",   "policy", "role",    "binding-rule",
-    "auth-method", "autopilot", "leader",  "server", "restore",
+    "auth-method", "autopilot", "leader",  "server", "restore", "rate-limit",
 };
 static_assert(kind_names.size() ==
               static_cast<std::size_t>(change_kind_last) + 1);
@@ -25,7 +25,7 @@ std::string record_name(const Record& x) {
     return x.key;
   else if constexpr (among<Record, service, check>)
     return x.node + "/" + x.id;
-  else if constexpr (among<Record, session, acl_binding_rule>)
+  else if constexpr (among<Record, session, acl_binding_rule, client_limit>)
     return x.id;
   else if constexpr (among<Record, prepared_query, raft_server>)
     return x.name.empty() ? x.id : x.name;

@@ -29,8 +29,9 @@ enum class change_kind : std::uint8_t {
   leader,
   server,  // a member of Raft
   restore, // of the whole state: there are no records
+  rate_limit,
 };
-inline constexpr auto change_kind_last = change_kind::restore;
+inline constexpr auto change_kind_last = change_kind::rate_limit;
 
 struct change {
   modify_index index = 0;

@@ -3,6 +3,7 @@
 // The type of the records of each kind of change.
 
 #include "protocol/model/change.hpp"
+#include "protocol/model/client_limit.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/mesh/intention.hpp"
 
@@ -43,6 +44,8 @@ decltype(auto) with_type(change_kind kind, F&& f) {
     return f(type_tag<acl_binding_rule>());
   case change_kind::auth_method:
     return f(type_tag<acl_auth_method>());
+  case change_kind::rate_limit:
+    return f(type_tag<client_limit>());
   case change_kind::leader:
   case change_kind::server:
     return f(type_tag<raft_server>());

@@ -135,6 +135,13 @@ void fields(Archive& a, T& x) {
   moment(a, asked_at);
 }
 
+template <class Archive, is_a<client_limit_set> T>
+void fields(Archive& a, T& x) {
+  auto& [id, rate, ttl, asked_at] = x;
+  in_order(a, id, rate);
+  limit(a, x);
+}
+
 template <class Archive, is_a<end_overdue> T>
 void fields(Archive& a, T& x) {
   auto& [upto] = x;
@@ -308,6 +315,8 @@ constexpr auto command_table = [] {
       // A TTL that has started keeps working if its gate closes again.
       tagged<session_renew>(52, {ungated, fenced, rare_request, untimed}),
       tagged<end_overdue>(53, {ungated, fenced, rare_request, untimed}),
+      tagged<client_limit_set>(
+          54, {client_limit_gate, unfenced, rare_request, untimed}),
   };
 }();
 

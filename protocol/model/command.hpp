@@ -10,6 +10,7 @@
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/acl.hpp"
 #include "protocol/model/autopilot.hpp"
+#include "protocol/model/client_limit.hpp"
 #include "protocol/model/coordinate.hpp"
 #include "protocol/model/prepared_query.hpp"
 #include "protocol/model/records.hpp"
@@ -304,7 +305,7 @@ using any_command = std::variant<
     session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
     query_remove, restore_part, restore_abort, coordinate_update, acl_change,
     mesh_command, session_renew, end_overdue, keys_restore, journal_note,
-    migration_command, peering_command, enrollment_command>;
+    migration_command, peering_command, enrollment_command, client_limit_set>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);

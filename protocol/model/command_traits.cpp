@@ -94,6 +94,14 @@ status ttl_gate(command& /*proposed*/, feature_set enabled) {
               "features'): upgrade all servers first");
 }
 
+status client_limit_gate(command& /*proposed*/, feature_set enabled) {
+  if (enabled.allows(feature_id::client_limits))
+    return {};
+  return fail(errc::unavailable,
+              "rate limits require the client-limits feature (see 'praetor "
+              "operator features'): upgrade all servers first");
+}
+
 status acl_gate(command& proposed, feature_set enabled) {
   auto& change = std::get<acl_change>(proposed);
   if (auto ok =

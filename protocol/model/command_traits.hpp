@@ -49,6 +49,7 @@ namespace traits {
 
 status ungated(command& proposed, feature_set enabled);
 status ttl_gate(command& proposed, feature_set enabled);
+status client_limit_gate(command& proposed, feature_set enabled);
 status acl_gate(command& proposed, feature_set enabled);
 status mesh_gate(command& proposed, feature_set enabled);
 status migration_gate(command& proposed, feature_set enabled);

@@ -14,6 +14,7 @@ enum class feature_id : std::uint8_t {
   enrollment,
   policy_templates,
   single_sign_on,
+  client_limits,
 };
 
 /// The features that all servers have. By default, none is blocked.

@@ -280,7 +280,7 @@ struct command_limits {
   // selector of a binding rule is limited where it is parsed.
   template <class T>
   requires among<T, impossible_operation, catalog_deregister, session_destroy,
-                 autopilot_set, query_remove, keys_restore,
+                 autopilot_set, client_limit_set, query_remove, keys_restore,
                  acl_binding_rule_put, acl_remove, acl_begin, config_remove,
                  config_remove_if, intention_remove, roots_remove,
                  virtual_ips_enable>

@@ -6,6 +6,7 @@
 #include "storage/consul/state.hpp"
 #include "storage/consul/template_export.hpp"
 #include "storage/state/acl/sign_on_export.hpp"
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -51,6 +52,8 @@ public:
     add_mesh();
     if (auto peers = all_peers(from_); !peers.empty())
       out_.left_out["peerings"] = peers.size();
+    if (from_.client_limits)
+      out_.left_out["rate limits"] = from_.client_limits->records.size();
     if (from_.enrollment)
       out_.left_out["enrolled hosts"] = from_.enrollment->hosts.size();
     then([this] { add_indexes(); });

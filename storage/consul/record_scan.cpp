@@ -92,6 +92,8 @@ std::string_view native_record_type(state_record kind, byte_reader body) {
     return "Migration";
   case state_record::enrollment:
     return "Enrollment";
+  case state_record::client_limit:
+    return "RateLimit";
   case state_record::journal:
     return "ChangeHistory";
   case state_record::key_limit:

@@ -2,6 +2,7 @@
 
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/codec_fields.hpp"
 #include "storage/state/enrollment/snapshot.hpp"
 #include "storage/state/kv/key_reads.hpp"
@@ -208,6 +209,8 @@ void state_encoder::continue_stage() {
     return add_table(what_.catalog.coordinate_records());
   case state_record::prepared_query:
     return add_table(what_.queries);
+  case state_record::client_limit:
+    return add_table(client_limits_of(what_).records);
   case state_record::acl:
     return add_some([&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
                     [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
@@ -302,6 +305,8 @@ status state_decoder::take(std::string_view record) {
     return take_record<model::node_coordinate>(body);
   case state_record::prepared_query:
     return take_record<model::prepared_query>(body);
+  case state_record::client_limit:
+    return take_record<model::client_limit>(body);
   case state_record::acl:
     return repairer_->restore_acl(made_, body);
   case state_record::peering:
@@ -410,6 +415,8 @@ status state_decoder::take_record(std::string_view body) {
     return shard.restore(*std::move(read));
   } else if constexpr (std::is_same_v<Record, model::prepared_query>) {
     return made_.queries.restore(*std::move(read));
+  } else if constexpr (std::is_same_v<Record, model::client_limit>) {
+    return restore_client_limit(made_, *std::move(read));
   } else {
     return repairer_->restore(made_.catalog, *std::move(read));
   }

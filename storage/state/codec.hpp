@@ -48,6 +48,7 @@ enum class state_record : std::uint8_t {
   peering = 43,
   migration = 45,
   enrollment = 47,
+  client_limit = 48,
 };
 
 /// The order of the kinds in the stream.
@@ -61,8 +62,9 @@ inline constexpr std::array state_record_order = {
     state_record::autopilot,     state_record::prepared_query,
     state_record::acl,           state_record::mesh,
     state_record::peering,       state_record::enrollment,
-    state_record::journal,       state_record::restore_part,
-    state_record::migration,     state_record::end,
+    state_record::client_limit,  state_record::journal,
+    state_record::restore_part,  state_record::migration,
+    state_record::end,
 };
 
 /// The position of a kind in the stream; past the end for an unknown kind.

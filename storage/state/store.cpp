@@ -3,6 +3,7 @@
 #include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/history/remember.hpp"
 #include "storage/state/kv/key_restore.hpp"
@@ -88,6 +89,11 @@ public:
       (*this)(model::session_destroy{id});
     for (auto& shard : on_.shards)
       shard.end_overdue(at_, command.upto, changes_);
+    expire_client_limits(on_, command.upto, changes_);
+  }
+
+  void operator()(const model::client_limit_set& command) {
+    conclude(apply_client_limit(on_, at_, command, changes_));
   }
 
   void operator()(const model::session_destroy& command) {

@@ -26,6 +26,7 @@ inline constexpr std::size_t kv_shards_default = 4;
 
 class mesh_table;
 class restore_decoder;
+struct client_limit_table;
 struct enrollment_table;
 struct peering_table;
 
@@ -87,6 +88,8 @@ struct state {
   std::shared_ptr<const peering_table> peerings;
   /// Null unless `praetor cluster` manages the hosts (enrollment/table.hpp).
   std::shared_ptr<const enrollment_table> enrollment;
+  /// Null while no rate limit is set (clients/limits.hpp).
+  std::shared_ptr<const client_limit_table> client_limits;
 };
 
 /// The same, but an empty table instead of null.

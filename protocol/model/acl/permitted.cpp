@@ -54,7 +54,7 @@ bool may_see_version(const authorizer& who, const Record& record,
   if constexpr (among<Record, acl_token, acl_policy, acl_role, acl_binding_rule,
                       acl_auth_method>)
     return who.allows(resource::acl, access::read);
-  else if constexpr (among<Record, autopilot_config, raft_server>)
+  else if constexpr (among<Record, autopilot_config, raft_server, client_limit>)
     return who.allows(resource::operators, access::read);
   else if constexpr (among<Record, kv_entry>)
     return may_see(who, record) &&

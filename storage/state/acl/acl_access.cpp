@@ -124,6 +124,9 @@ public:
   status operator()(const model::autopilot_set&) const {
     return require(who_, resource::operators, access::write);
   }
+  status operator()(const model::client_limit_set&) const {
+    return require(who_, resource::operators, access::write);
+  }
   status operator()(const model::coordinate_update& x) const {
     for (auto& update : x.updates)
       if (auto ok = writes_node(update.node); !ok)

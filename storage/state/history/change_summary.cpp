@@ -104,6 +104,7 @@ bool change_summary::may_show(const model::authorizer& reader,
   case autopilot:
   case leader:
   case server:
+  case rate_limit:
     return reader.allows(resource::operators, access::read);
   case intention:
     return reader.allows_reading_any(resource::intention);

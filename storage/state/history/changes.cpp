@@ -1,5 +1,6 @@
 #include "storage/state/history/changes.hpp"
 
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/history/read_intact.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
@@ -57,6 +58,7 @@ public:
     add_all(change_kind::role, from_.acl.roles());
     add_all(change_kind::binding_rule, from_.acl.binding_rules());
     add_all(change_kind::auth_method, from_.acl.auth_methods());
+    add_all(change_kind::rate_limit, client_limits_of(from_).records);
     return std::move(found_);
   }
 

@@ -1,6 +1,7 @@
 #include "storage/state/history/journal_codec.hpp"
 
 #include "protocol/model/change_types.hpp"
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/history/change_block.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
@@ -99,6 +100,8 @@ std::shared_ptr<const void> find(const state& in, change_kind kind,
     return in.acl.auth_method(first);
   case change_kind::autopilot:
     return in.autopilot;
+  case change_kind::rate_limit:
+    return client_limits_of(in).find(first);
   case change_kind::key:
   case change_kind::leader:
   case change_kind::server:

@@ -1,5 +1,6 @@
 #include "storage/state/history/remember.hpp"
 
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/history/change_records.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -90,6 +91,7 @@ memory::memory(state& on, modify_index at, const model::command& command,
   mesh_ = on.mesh;
   peerings_ = on.peerings;
   autopilot_ = on.autopilot;
+  client_limits_ = client_limits_of(on).records;
 }
 
 void memory::add(model::change_kind kind, std::shared_ptr<const void> before,
@@ -148,6 +150,8 @@ void memory::compare_tables(const state& now) {
     compare(mesh.intention_records(), mesh_of(now).intention_records(),
             change_kind::intention);
   }
+  compare(client_limits_, client_limits_of(now).records,
+          change_kind::rate_limit);
   if (autopilot_ != now.autopilot)
     add(change_kind::autopilot, autopilot_, now.autopilot);
 }

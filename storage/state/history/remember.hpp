@@ -53,6 +53,7 @@ private:
   std::shared_ptr<const mesh_table> mesh_;
   std::shared_ptr<const peering_table> peerings_;
   model::autopilot_ptr autopilot_;
+  radix_tree<std::shared_ptr<const model::client_limit>> client_limits_;
   journal_bounds bounds_;
   std::optional<model::roster> roster_; // if the command may change it
   modify_index restored_ = 0;

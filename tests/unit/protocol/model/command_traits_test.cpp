@@ -43,6 +43,7 @@ TEST_CASE("released commands keep their tag, fence and timer") {
   expect_row(session_create{{}, span(1)}, 51, true, "fsm.session");
   expect_row(session_renew{}, 52, true);
   expect_row(end_overdue{}, 53, true);
+  expect_row(client_limit_set{}, 54, false);
 }
 
 TEST_CASE(
