@@ -5,6 +5,7 @@
 // the same, so it is encoded once.
 
 #include "http/agent_action.hpp"
+#include "http/clients_action.hpp"
 #include "http/cluster_action.hpp"
 #include "http/migration_action.hpp"
 #include "http/node_context.hpp"
@@ -175,7 +176,7 @@ using any_action =
     std::variant<reply_action, read_action, transaction_read, write_action,
                  agent_action, monitor_action, query_action, snapshot_action,
                  forward_action, acl_action, key_restore_action, peering_action,
-                 migration_action, cluster_action>;
+                 migration_action, cluster_action, clients_action>;
 struct action : any_action {
   using any_action::any_action;
   PRAETOR_OUTLINED_COPIES(action);

@@ -19,6 +19,8 @@
 
 namespace praetor::actors {
 
+class node_usage;
+
 /// The agent's identity and configuration at startup.
 struct agent_info {
   agent_config config; // with the node name, ID and ports resolved
@@ -74,6 +76,7 @@ struct agent_context {
   std::function<dns_responder_actor()> dns_responder;
   std::function<rpc_server_actor()> rpc_server;
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
+  std::shared_ptr<node_usage> usage; // null in tests
   /// Null if the configuration is never reloaded.
   std::shared_ptr<const shared_cell<agent_config>> live_config;
 

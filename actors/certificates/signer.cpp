@@ -108,7 +108,11 @@ status sign(certificate_signer_ptr self, const certificate_request& asked,
   auto settings = http::read_authority_settings(authority->config_json);
   if (!settings)
     return settings.failure();
-  if (auto ok = state.limit.take(authority->config_json, state.time->now());
+  // `check` has verified the token.
+  auto client =
+      client_of(state.rights.access ? asked.token : "", {}, asked.node);
+  if (auto ok =
+          state.limit.take(authority->config_json, client, state.time->now());
       !ok)
     return ok;
   state.provider.run<http::agent_certificate>(

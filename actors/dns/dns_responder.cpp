@@ -2,6 +2,7 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/dns/dns_aliases.hpp"
+#include "actors/dns/dns_clients.hpp"
 #include "actors/dns/dns_permitted.hpp"
 #include "actors/dns/dns_prepared.hpp"
 #include "actors/dns/dns_views.hpp"
@@ -343,6 +344,7 @@ void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
   auto lease = state.forwards.acquire(question.client);
   if (!lease)
     return send_failure(state, question);
+  state.has_forwarded = true;
   request(self, by, at::resolve::value,
           remote_question{*question.packet, question.via, *state.rules,
                           token_for(state, question)})
@@ -384,6 +386,7 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
 
 // Answers once the state here has all that the leader's had when it was asked.
 void catch_up(dns_responder_ptr self, const dns_question& question) {
+  self->state.has_forwarded = self->state.help.servers != nullptr;
   request(self, self->state.help.cluster, at::read::value, read_mode::lease)
       .then(
           [=](const read_index_reply& given) {
@@ -460,9 +463,11 @@ dns_responder(dns_responder_ptr self,
       [=](at::received, const dns_question& question) {
         auto& help = self->state.help;
         if (help.measured && help.time)
-          on_question(self, timed_query(question, *help.measured, *help.time));
+          admit_dns_query(self,
+                          timed_query(question, *help.measured, *help.time),
+                          on_question);
         else
-          on_question(self, question);
+          admit_dns_query(self, question, on_question);
       },
       [=](at::reload, const std::shared_ptr<const dns::settings>& rules) {
         self->state.rules = rules;

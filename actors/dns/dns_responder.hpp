@@ -16,6 +16,7 @@
 namespace praetor::actors {
 
 class agent_cache;
+struct serving_parts;
 
 /// The catalogue for one query: the same state from its first look-up to its
 /// last, however long other nodes are asked in between.
@@ -94,6 +95,8 @@ struct dns_helpers {
   std::shared_ptr<metrics_registry> measured = {};
   /// Of a client agent, for `use_cache`, which also needs `time`.
   std::shared_ptr<const agent_cache> views = {};
+  /// Of the same loop. Null: clients are neither counted nor limited.
+  const serving_parts* serving = nullptr;
 };
 
 /// Queries that wait for a server. It is below the limit on all forwarded
@@ -111,6 +114,7 @@ struct dns_responder_state {
   dns_cache cache;
   fair_quota recursions{dns_recursions_max};
   fair_quota forwards{dns_forwards_max};
+  bool has_forwarded = false; // the latest query, which a server then counts
 };
 
 using dns_responder_ptr =

@@ -148,6 +148,7 @@ void forward_dns_query(dns_responder_ptr self, const dns_question& question,
   auto lease = state.forwards.acquire(question.client);
   if (!lease)
     return on_packet({});
+  state.has_forwarded = true;
   request(self, state.help.servers, at::resolve::value,
           remote_question{*question.packet, question.via, *state.rules, token})
       .then(on_packet, [on_packet, lease](caf::error&) { on_packet({}); });

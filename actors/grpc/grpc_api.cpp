@@ -62,6 +62,7 @@ void resolve_grpc_query(grpc_api_ptr self, const grpc_key& key,
   question.from = std::make_shared<grpc_dns_port>(key, has_token);
   question.token = call.request.token;
   question.client = client_at(call.address);
+  question.source = parse_ip_address(call.address);
   caf::anon_send(self->state.parts->dns, at::received::value,
                  std::move(question));
 }

@@ -18,6 +18,7 @@
 #include "dns/answer.hpp"
 #include "http/rendered.hpp"
 #include "protocol/base/fair/client_id.hpp"
+#include "protocol/base/ip_address.hpp"
 #include "protocol/model/definition.hpp"
 #include "protocol/model/inspect.hpp"
 #include "protocol/model/local_codec.hpp"
@@ -458,6 +459,7 @@ struct dns_question {
   /// The ACL token of another node or a gRPC client; others use the agent's.
   std::string token;
   client_id client{};
+  std::optional<ip_address> source = {}; // unknown for a forwarded query
 };
 
 struct dns_freshness;

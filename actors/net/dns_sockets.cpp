@@ -53,6 +53,17 @@ union endpoint {
   sockaddr_in6 v6;
 };
 
+ip_address dns_source_of(const endpoint& from) {
+  ip_address address;
+  if (from.any.sa_family == AF_INET6) {
+    address.size = ip_address::v6_size;
+    std::memcpy(address.bytes.data(), &from.v6.sin6_addr, address.size);
+  } else {
+    std::memcpy(address.bytes.data(), &from.v4.sin_addr, address.size);
+  }
+  return address;
+}
+
 client_id dns_client_at(const endpoint& from) {
   auto bytes_of = [](const auto& address) {
     return std::string_view(reinterpret_cast<const char*>(&address),
@@ -267,7 +278,7 @@ private:
              static_cast<const char*>(slots_[at].bytes.iov_base), size),
          dns::transport::udp,
          std::make_shared<port>(replies_, slots_[at].from, head), nullptr, "",
-         dns_client_at(slots_[at].from)});
+         dns_client_at(slots_[at].from), dns_source_of(slots_[at].from)});
   }
 
   loop& loop_;
@@ -293,7 +304,8 @@ public:
     timer_->data = this;
   }
 
-  void start() {
+  void start(const ip_address& source) {
+    source_ = source;
     self_ = std::static_pointer_cast<tcp_client>(shared_from_this());
     wait_again();
     set_reading(true);
@@ -379,7 +391,7 @@ private:
       answerer_.ask({std::make_shared<const std::string>(
                          pending_, at + frame_head, length),
                      dns::transport::tcp, std::make_shared<port>(self_),
-                     nullptr, "", client_});
+                     nullptr, "", client_, source_});
       at += frame_head + length;
     }
     pending_.erase(0, at);
@@ -398,6 +410,7 @@ private:
   answerer answerer_;
   uv_timer_t* timer_;
   client_id client_;
+  ip_address source_;
   quota_lease lease_;
   std::string pending_; // less than one frame and what came with it
   std::size_t open_queries_ = 0;
@@ -426,7 +439,7 @@ void serve_dns_tcp(loop& on, int socket, dns_responder_actor responder) {
     return;
   }
   std::make_shared<tcp_client>(on, socket, std::move(responder), client, lease)
-      ->start();
+      ->start(dns_source_of(peer));
 }
 
 } // namespace praetor::actors::io

@@ -213,6 +213,7 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   };
   made->journal_time = wall_now;
   made->proxies = proxies.board();
+  made->usage = usage;
   made->query_actors = [this] { return watches_of_loops(); };
   made->open_api_session = [this] {
     const auto* services = &per_loop.front()->services;
@@ -252,7 +253,7 @@ void node::parts::spawn_lanes() {
       std::make_shared<const network_list>(config.http.allow_write_from);
   auto cached = std::make_shared<asked_before>();
   auto archiver = spawn_archiver(*node_context);
-  auto reader = spawn_long_reader(system, &unsent, caf_config.job_cores);
+  auto reader = spawn_long_reader(system, &unsent, caf_config.job_cores, usage);
   audit_trail trail;
   if (audited) {
     trail.is_enforced = audited->is_enforced();
@@ -308,6 +309,7 @@ void node::parts::spawn_lanes() {
       caf::anon_send(services.watches, at::subscribe::value, core.keeper);
     per_loop.push_back(std::move(one));
   }
+  count_clients();
 }
 
 void node::parts::spawn_dns() {
@@ -322,6 +324,7 @@ void node::parts::spawn_dns() {
   help.access = access.on(loops.size() - 1);
   help.tokens = access.tokens;
   help.measured = collected;
+  help.serving = &per_loop.back()->services;
   dns.spawn(system, last, config, core.readers, std::move(help));
   for (int socket : udp_sockets)
     last.post([this, socket, &last] {

@@ -20,6 +20,7 @@
 #include "actors/proxies/service.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/server/server.hpp"
+#include "actors/serving/clients/usage.hpp"
 #include "actors/serving/http/http_service.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
@@ -56,6 +57,8 @@ public:
   status open_identity();
 
   // -- while it runs ----------------------------------------------------------
+  std::shared_ptr<node_usage> usage =
+      std::make_shared<node_usage>(config.server);
   system_config caf_config{config};
   caf::actor_system system{caf_config};
   loop_plan plan = plan_loops(config.performance, process_cpu_budget());
@@ -119,6 +122,7 @@ public:
   void spawn_state();
   void spawn_client();
   void spawn_agent_cache();
+  void count_clients();
   void spawn_rpc_server();
   void spawn_migration();
   void spawn_acl_copier();

@@ -3,6 +3,7 @@
 #include "actors/base/random.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/parts.hpp"
+#include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 
 namespace praetor::actors {
@@ -17,6 +18,7 @@ void node::parts::spawn_client() {
   made->leader_wait = config.performance.rpc_hold_timeout;
   made->seed = random_seed();
   made->limit = limit;
+  made->has_acls = config.acl.enabled;
   made->agent_token = [this] { return agent_secret(*access.tokens->now()); };
   core.cluster = io::spawn_main(system, on, server_client, std::move(made));
 }
@@ -26,6 +28,19 @@ void node::parts::limit_requests(const agent_config& fresh) {
   limit->rate = fresh.limits.rpc_rate;
   limit->timeout = fresh.limits.rpc_client_timeout;
   rate_limiter.configure(fresh.limits.request_limits);
+}
+
+void node::parts::count_clients() {
+  auto buckets = std::make_shared<limit_buckets>();
+  for (std::size_t i = 0; i < loops.size(); ++i) {
+    auto& services = per_loop[i]->services;
+    services.all_usage = usage;
+    services.usage = &usage->add_loop(*loops[i]);
+    services.carrier = carrier.get();
+    if (config.server)
+      services.throttle = std::make_shared<client_throttle>(
+          client_throttle{buckets, loops[i].get()});
+  }
 }
 
 void node::parts::spawn_agent_cache() {
@@ -58,6 +73,7 @@ void node::parts::spawn_rpc_server() {
   help.cluster = core.cluster;
   help.datacenters = gossip.datacenters;
   help.access = access.on(0);
+  help.serving = made->with;
   made->dns = spawn_dns_responder(system, *loops.front(), config, core.readers,
                                   std::move(help));
   dns.of_other_nodes = made->dns;

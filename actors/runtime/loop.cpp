@@ -201,6 +201,8 @@ caf::resumable::resume_result loop::run_actor(caf::resumable& actor,
     auto began = std::exchange(time, steady_now());
     if (charged_)
       std::exchange(charged_, nullptr)->add_busy(time - began);
+    if (billed_)
+      std::exchange(billed_, nullptr)->add_busy(time - began, time);
     if (how != caf::resumable::resume_later || count == messages_max ||
         time >= end)
       return how;

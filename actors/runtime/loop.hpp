@@ -45,6 +45,13 @@ struct actor_load {
 
 class metered;
 
+/// Receives the time that a loop has spent on a message.
+class busy_account {
+public:
+  virtual ~busy_account() = default;
+  virtual void add_busy(span time, instant now) = 0;
+};
+
 class loop final : public caf::execution_unit, public clock {
 public:
   explicit loop(caf::actor_system& system);
@@ -87,6 +94,8 @@ public:
   void watch(std::string name, const caf::strong_actor_ptr& actor);
   /// Adds the time of the message that is being handled to that actor's load.
   void charge(metered& running) { charged_ = &running; }
+  /// Passes the time of the current message to `account` once it is handled.
+  void bill(busy_account& account) { billed_ = &account; }
   /// Loads of the watched actors by name; those with the same name are added
   /// up. On the loop's thread only.
   std::map<std::string, actor_load> loads() const;
@@ -128,6 +137,7 @@ private:
   std::deque<caf::resumable*> ready_;
   bool draining_ = false;
   metered* charged_ = nullptr;
+  busy_account* billed_ = nullptr;
 
   mutable std::mutex mutex_; // guards those below
   std::vector<caf::resumable*> inbox_;

@@ -15,14 +15,6 @@ constexpr const char* overload_metric = "rpc.overload.rejected";
 // Measuring the wait of a socket takes a system call.
 constexpr std::uint64_t requests_per_delay_sample = 64;
 
-// Client libraries do not retry these, so the lock would stay held.
-bool releases_lock(const model::command& command) {
-  const auto* operation = std::get_if<model::kv_operation>(&command);
-  return operation != nullptr
-             ? operation->verb == model::kv_verb::unlock
-             : std::holds_alternative<model::session_destroy>(command);
-}
-
 // A client gives up its lock if a renewal or its blocking query on the key
 // fails. Blocking queries also arrive in bursts after every change.
 bool may_shed(const http::request& request, const http::routed& routed) {
@@ -51,6 +43,13 @@ error reject_write(const serving_parts& with) {
 
 } // namespace
 
+bool releases_lock(const model::command& command) {
+  const auto* operation = std::get_if<model::kv_operation>(&command);
+  return operation != nullptr
+             ? operation->verb == model::kv_verb::unlock
+             : std::holds_alternative<model::session_destroy>(command);
+}
+
 void note_server_response(const serving_parts& with,
                           const remote_reply& reply) {
   constexpr int rejections_per_response = 8;
@@ -66,7 +65,7 @@ void note_server_response(const serving_parts& with,
 }
 
 http::rendered_ptr admit_body(const serving_parts& with,
-                              const http::request& request) {
+                              const http::request& request, client_id client) {
   constexpr std::size_t cheap_body_bytes_max = 1024;
   auto is_for_other_datacenter = [&] {
     auto datacenter = request.query_value("dc");
@@ -82,43 +81,54 @@ http::rendered_ptr admit_body(const serving_parts& with,
     --gates.local_rejections;
   else if (!gates.writes.is_full(now) || !knows_leader(with))
     return nullptr;
+  if (gates.excess_writes.spares(client))
+    return nullptr;
   return http::error_reply(503, reject_write(with).text);
 }
 
 http::rendered_ptr admit_request(const serving_parts& with,
                                  const http::request& request,
                                  const http::routed& routed,
-                                 const io::byte_stream& origin) {
+                                 const io::byte_stream& origin,
+                                 client_id client) {
   if (auto* gates = with.admission.get()) {
     auto now = io::steady_now();
     const bool is_measured =
         gates->sockets.is_alert(now) ||
         ++gates->socket_requests % requests_per_delay_sample == 0;
     if (is_measured && may_shed(request, routed) &&
-        !gates->sockets.admit(origin.queue_delay(), now))
+        !gates->sockets.admit(origin.queue_delay(), now) &&
+        !gates->late_requests.spares(client))
       return overload_reply(with);
   }
-  return apply_rate_limit(with, request, routed);
+  return apply_rate_limit(with, request, routed, client);
 }
 
 http::rendered_ptr admit_request(const serving_parts& with,
                                  const http::request& request,
                                  const http::routed& routed,
-                                 const remote_request& origin) {
+                                 const remote_request& origin,
+                                 client_id client) {
   if (with.admission && origin.received_at != instant{} &&
       may_shed(request, routed)) {
     auto now = io::steady_now();
-    if (!with.admission->forwarded.admit(now - origin.received_at, now))
+    if (!with.admission->forwarded.admit(now - origin.received_at, now) &&
+        !with.admission->late_requests.spares(client))
       return overload_reply(with);
   }
-  return apply_rate_limit(with, request, routed);
+  return apply_rate_limit(with, request, routed, client);
 }
 
 result<backlog_gate::lease> admit_write(const serving_parts& with,
-                                        const model::command& command) {
-  if (!with.admission || releases_lock(command))
+                                        const model::command& command,
+                                        client_id client) {
+  // A rate limit may be what ends the overload.
+  if (!with.admission || releases_lock(command) ||
+      std::holds_alternative<model::client_limit_set>(command))
     return backlog_gate::lease();
   auto lease = with.admission->writes.enter(with.time->now());
+  if (!lease && with.admission->excess_writes.spares(client))
+    lease = with.admission->spared_writes.enter(with.time->now());
   if (lease || !knows_leader(with))
     return lease;
   return reject_write(with);

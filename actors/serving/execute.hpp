@@ -27,6 +27,8 @@ void execute(const open_request& to, const serving_parts& with,
              http::migration_action&& asked);
 void execute(const open_request& to, const serving_parts& with,
              http::cluster_action&& action);
+void execute(const open_request& to, const serving_parts& with,
+             http::clients_action&& action);
 /// Asks the agent, or the servers where only they know.
 void execute(const open_request& to, const serving_parts& with,
              http::agent_action&& asked);

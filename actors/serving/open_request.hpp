@@ -32,6 +32,8 @@ public:
                     std::shared_ptr<const http::read_action> asked) = 0;
   /// Who sent a request, as far as that is known without its token.
   virtual model::author requester(std::uint64_t number) const = 0;
+  /// The verified token of a request, or else its address.
+  virtual client_id account(std::uint64_t) const { return {}; }
   /// The datacenter for which the primary handles an ACL request; empty: its
   /// own.
   virtual std::string acl_datacenter(std::uint64_t) const { return {}; }
@@ -71,6 +73,7 @@ struct open_request {
     auto sender = requester();
     return client_of(token, sender.address, sender.node);
   }
+  client_id account() const { return from->account(number); }
   presence_ref presence() const { return from->presence(number); }
   std::string acl_datacenter() const { return from->acl_datacenter(number); }
   void go_on() const { from->go_on(); }

@@ -11,13 +11,13 @@
 namespace praetor::actors {
 namespace {
 
-std::optional<token_bucket> bucket_for_rate(double rate) {
+std::optional<fair_rate> bucket_for_rate(double rate) {
   constexpr double burst_seconds = 10; // as Consul
   constexpr double burst_max = 1e9;
   if (rate < 0)
     return std::nullopt;
   auto burst = std::min(std::ceil(rate * burst_seconds), burst_max);
-  return token_bucket(rate, static_cast<int>(burst));
+  return fair_rate(rate, static_cast<int>(burst));
 }
 
 } // namespace
@@ -39,22 +39,22 @@ void server_rate_limiter::configure(const server_rate_settings& settings) {
   is_enabled_ = settings.mode != "disabled";
 }
 
-server_rate_limiter::verdict server_rate_limiter::count(rate_class kind,
-                                                        instant now) {
+server_rate_limiter::verdict
+server_rate_limiter::count(rate_class kind, client_id client, instant now) {
   const std::lock_guard guard(mutex_);
   latest_ = std::max(latest_, now);
   auto& bucket = kind == rate_class::write ? writes_ : reads_;
-  if (!bucket || bucket->take(latest_))
+  if (!bucket || bucket->take(client, latest_))
     return verdict::within_limit;
   return settings_.mode == "enforcing" ? verdict::rejected : verdict::tolerated;
 }
 
-http::rendered_ptr apply_rate_limit(const serving_parts& with,
-                                    rate_class kind) {
+http::rendered_ptr apply_rate_limit(const serving_parts& with, rate_class kind,
+                                    client_id client) {
   using enum server_rate_limiter::verdict;
   if (!with.rate_limiter || !with.rate_limiter->is_enabled())
     return nullptr;
-  auto verdict = with.rate_limiter->count(kind, with.time->now());
+  auto verdict = with.rate_limiter->count(kind, client, with.time->now());
   if (verdict == within_limit)
     return nullptr;
   const bool is_write = kind == rate_class::write;
@@ -72,15 +72,16 @@ http::rendered_ptr apply_rate_limit(const serving_parts& with,
 
 http::rendered_ptr apply_rate_limit(const serving_parts& with,
                                     const http::request& request,
-                                    const http::routed& routed) {
+                                    const http::routed& routed,
+                                    client_id client) {
   if (!with.rate_limiter || !with.rate_limiter->is_enabled() ||
       is_exempt_from_limits(request, routed))
     return nullptr;
   const bool is_write =
       !request.policy().is_read(request.method_text) &&
       !std::holds_alternative<http::transaction_read>(routed.what);
-  return apply_rate_limit(with,
-                          is_write ? rate_class::write : rate_class::read);
+  return apply_rate_limit(with, is_write ? rate_class::write : rate_class::read,
+                          client);
 }
 
 } // namespace praetor::actors

@@ -3,7 +3,7 @@
 // Implements `limits.request_limits` on a server. All loops share one limiter.
 
 #include "actors/serving/serving.hpp"
-#include "protocol/base/token_bucket.hpp"
+#include "protocol/base/fair/fair_rate.hpp"
 
 #include <atomic>
 #include <mutex>
@@ -23,19 +23,20 @@ public:
   /// Unchanged settings do not refill the buckets.
   void configure(const server_rate_settings& settings);
   bool is_enabled() const { return is_enabled_; }
-  verdict count(rate_class kind, instant now);
+  verdict count(rate_class kind, client_id client, instant now);
 
 private:
   std::atomic<bool> is_enabled_ = false;
   std::mutex mutex_; // guards what follows
   server_rate_settings settings_;
-  std::optional<token_bucket> reads_; // empty: no limit
-  std::optional<token_bucket> writes_;
+  std::optional<fair_rate> reads_; // empty: no limit
+  std::optional<fair_rate> writes_;
   instant latest_; // the loops' clocks differ slightly
 };
 
 /// Counts a request. Returns the response that rejects it, or null.
-http::rendered_ptr apply_rate_limit(const serving_parts& with, rate_class kind);
+http::rendered_ptr apply_rate_limit(const serving_parts& with, rate_class kind,
+                                    client_id client);
 
 /// Whether neither a rate limit nor an overload may reject the request.
 bool is_exempt_from_limits(const http::request& request,
@@ -44,6 +45,7 @@ bool is_exempt_from_limits(const http::request& request,
 /// Classifies and counts an API request, unless its endpoint is exempt.
 http::rendered_ptr apply_rate_limit(const serving_parts& with,
                                     const http::request& request,
-                                    const http::routed& routed);
+                                    const http::routed& routed,
+                                    client_id client);
 
 } // namespace praetor::actors

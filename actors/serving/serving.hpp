@@ -25,6 +25,12 @@ struct admission_gates;
 struct adoption_parts;
 class agent_cache;
 class server_rate_limiter;
+struct client_throttle;
+class loop_usage;
+class node_usage;
+namespace io {
+class carrier;
+}
 
 /// What those who serve share on one loop. Outlives them.
 struct serving_parts {
@@ -58,6 +64,12 @@ struct serving_parts {
   consul_forwarder_actor consul_forwarder;     // null on client agents
   migration_operator_actor migration_operator; // null on client agents
   std::shared_ptr<const adoption_parts> adoption; // null on client agents
+
+  /// These three are null on simulated nodes, which do not count their clients.
+  loop_usage* usage = nullptr; // of this loop; part of `all_usage`
+  std::shared_ptr<node_usage> all_usage;
+  io::carrier* carrier = nullptr;
+  std::shared_ptr<client_throttle> throttle; // null on client agents
 
   /// Metrics that every request would update take a lock, so they are recorded
   /// only if Prometheus or a sink is configured.

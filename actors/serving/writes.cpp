@@ -237,7 +237,7 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
-  auto lease = admit_write(with, asked.command);
+  auto lease = admit_write(with, asked.command, to.account());
   if (!lease)
     return refuse(to, lease.failure());
   std::shared_ptr<http::write_action> migrating;

@@ -383,6 +383,11 @@ const command command_table[] = {
     {"operator autopilot state", "Show server health", "[options]",
      "Prints each server's health and the cluster's failure tolerance.",
      connection::servers, autopilot_state},
+    {"operator clients", "List the busiest clients", "[options]",
+     "Lists the tokens, users and hosts that have used the datacenter most in "
+     "the last five minutes, the rate limits, and the key prefixes and "
+     "services that store the most.",
+     connection::servers, operator_clients},
     {"operator features", "Show which features are enabled", "[options]",
      "Lists this version's features and whether each is enabled. A feature "
      "that older servers do not support is enabled 24 hours after all servers "
@@ -400,6 +405,16 @@ const command command_table[] = {
     {"operator raft transfer-leader", "Transfer Raft leadership", "[options]",
      "Makes another voting server the leader.", connection::servers,
      raft_transfer_leader},
+    command_group("operator rate-limit", "Slow down a token or a host"),
+    {"operator rate-limit delete", "Lift a rate limit", "[options]",
+     "Lifts the rate limit of a token or a host before it expires.",
+     connection::servers, rate_limit_delete},
+    {"operator rate-limit set", "Limit the rate of a token or a host",
+     "[options]",
+     "Limits the requests per second that each server accepts from a token or "
+     "a host, until the limit expires. Session renewals, health updates and "
+     "management tokens are exempt. `operator clients` lists the limits.",
+     connection::servers, rate_limit_set},
     command_group("operator usage", "Show cluster usage"),
     {"operator usage instances", "Count service instances", "[options]",
      "Prints the number of services, service instances and nodes.",

@@ -18,7 +18,8 @@ constexpr auto commands_without_records = std::to_array<std::string_view>(
      "peering delete", "peering establish", "reload", "services deregister",
      "services export", "services register", "cluster adopt",
      "cluster set-config", "cluster token revoke", "kubernetes pre-stop",
-     "kubernetes ready",
+     "kubernetes ready", "operator rate-limit delete",
+     "operator rate-limit set",
      // Their result is a file, or text for a file or a reader.
      "acl translate-rules", "debug", "help", "keygen", "login", "snapshot save",
      "tls ca create", "tls cert create",

@@ -154,7 +154,7 @@ constexpr parameter parameters[] = {
     {"source", "string", "The name of the source service"},
     {"source-type", "string", "The type of the source, which must be consul"},
     {"sort", "string",
-     "With paged, the column to sort by; a leading minus reverses the order"},
+     "The column to sort by; with paged, a leading minus reverses the order"},
     {"stale", "flag", "Allow any server to respond, possibly with stale data"},
     {"status", "integer", "The HTTP status with which the operation ended"},
     {"tag", "string", "Return only results with this tag"},

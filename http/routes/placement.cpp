@@ -72,6 +72,9 @@ request_placement place_action([[maybe_unused]] const T& request) {
   } else if constexpr (listed_in<T, write_action, key_restore_action,
                                  cluster_action>) {
     return {runs_on::server, true};
+  } else if constexpr (listed_in<T, clients_action>) {
+    const bool writes = request.verb == clients_action::verb_of::set_limit;
+    return {writes ? runs_on::server : runs_on::addressed_server, writes};
   } else if constexpr (listed_in<T, snapshot_action>) {
     if (request.use == snapshot_use::tell_backups)
       return {runs_on::leader};

@@ -119,6 +119,7 @@ struct token_stamp {
   void operator()(monitor_action& x) const { x.token = token; }
   void operator()(migration_action& x) const { x.token = token; }
   void operator()(cluster_action& x) const { x.token = token; }
+  void operator()(clients_action& x) const { x.token = token; }
 };
 
 // A key's value and a transaction have limits of their own, and say so.

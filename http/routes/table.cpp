@@ -52,15 +52,15 @@ std::vector<const route*> all_routes() {
   std::vector<const route*> rows;
   for (auto area : {acl_routes,           acl_access_routes, acl_oidc_routes,
                     acl_templates_routes, agent_routes,      catalog_routes,
-                    changes_routes,       cluster_routes,    config_routes,
-                    coordinate_routes,    debug_routes,      event_routes,
-                    grpc_routes,          health_routes,     intentions_routes,
-                    internal_routes,      kv_routes,         kv_restore_routes,
-                    mesh_routes,          mesh_peers_routes, migration_routes,
-                    openapi_routes,       operator_routes,   orders_routes,
-                    peering_routes,       query_routes,      session_routes,
-                    snapshot_routes,      status_routes,     txn_routes,
-                    virtual_ips_routes})
+                    changes_routes,       clients_routes,    cluster_routes,
+                    config_routes,        coordinate_routes, debug_routes,
+                    event_routes,         grpc_routes,       health_routes,
+                    intentions_routes,    internal_routes,   kv_routes,
+                    kv_restore_routes,    mesh_routes,       mesh_peers_routes,
+                    migration_routes,     openapi_routes,    operator_routes,
+                    orders_routes,        peering_routes,    query_routes,
+                    session_routes,       snapshot_routes,   status_routes,
+                    txn_routes,           virtual_ips_routes})
     for (const auto& row : area)
       rows.push_back(&row);
   std::ranges::sort(rows, {}, &route::pattern);

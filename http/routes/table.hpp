@@ -13,8 +13,8 @@ using route_rows = std::span<const route>;
 
 extern const route_rows acl_routes, acl_access_routes, acl_oidc_routes,
     acl_templates_routes, agent_routes, catalog_routes, changes_routes,
-    cluster_routes, config_routes, coordinate_routes, debug_routes,
-    event_routes, grpc_routes, health_routes, intentions_routes,
+    clients_routes, cluster_routes, config_routes, coordinate_routes,
+    debug_routes, event_routes, grpc_routes, health_routes, intentions_routes,
     internal_routes, kv_routes, kv_restore_routes, mesh_routes,
     mesh_peers_routes, migration_routes, openapi_routes, operator_routes,
     orders_routes, peering_routes, query_routes, session_routes,

@@ -7,6 +7,7 @@ import {
 } from './parts.js';
 import { access_view } from './access.js';
 import { changes } from './changes.js';
+import { clients } from './clients.js';
 import { cluster } from './cluster.js';
 import { compare } from './compare.js';
 import { config } from './config.js';
@@ -52,7 +53,8 @@ const sections = [
   { at: 'peers', key: 'p', title: 'Peers', view: peers_view },
   { at: 'config', key: 'f', title: 'Config', view: () => config },
   { at: 'access', key: 'a', title: 'Access', view: () => access_view },
-  { at: 'cluster', key: 'c', title: 'Cluster', view: () => cluster },
+  { at: 'cluster', key: 'c', title: 'Cluster',
+    view: name => name === 'clients' ? clients : cluster },
 ];
 
 const frame = { view: null, address: '', dialog: null, datacenters: [], said: '' };

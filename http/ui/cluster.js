@@ -5,6 +5,7 @@ import { h } from './view.js';
 import {
   ask, explain, get, is_missing, is_unavailable, pause, place, quorum,
 } from './api.js';
+import { cluster_tabs } from './clients.js';
 import { coordinates, matrix } from './coordinates.js';
 import { clock, count, duration, moment, number, size } from './format.js';
 import { members_table } from './members.js';
@@ -215,13 +216,14 @@ function backup_section({ backups }) {
 
 function draw(view) {
   const waiting = not_yet(view);
-  if (waiting) return [heading(view, 'Cluster'), recovery_section(view), waiting];
+  if (waiting)
+    return [heading(view, 'Cluster'), cluster_tabs(view), recovery_section(view), waiting];
   const again = () => refresh(view, view.signal).catch(error => {
     view.error = error;
     view.redraw();
   });
   return [
-    heading(view, 'Cluster'), recovery_section(view),
+    heading(view, 'Cluster'), cluster_tabs(view), recovery_section(view),
     row(h('span', { class: 'quiet' },
       `Members and the leader update live; other values are as of ${clock(view.data.at)}.`),
       button('Refresh', again)),

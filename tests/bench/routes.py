@@ -33,7 +33,8 @@ NOISE_MS = 1
 
 # Streams, the backup, and a request that waits for the agents of proxies.
 SKIPPED = {"/v1/agent/metrics/stream", "/v1/agent/monitor", "/v1/snapshot",
-           "/v1/connect/proxies"}
+           "/v1/connect/proxies",
+           "/v1/operator/clients/storage"}  # listed in SCANS
 NAMES = {"service": "svc-0", "node": "host-0", "gateway": "gateway",
          "state": "critical", "key": "app/0/0", "kind": "terminating-gateway",
          "datacenter": "dc1", "query": "svc-0"}
@@ -52,6 +53,7 @@ SCANS = ["health/state/any?filter=Node==none", "health/service/big?tag=none",
          "catalog/services?node-meta=a:b", "kv/?keys&search=none",
          "internal/ui/services?paged", "internal/ui/nodes?paged&near=host-0",
          "internal/ui/nodes?paged&search=none", "query/big/execute?limit=1",
+         "operator/clients/storage",
          f"internal/ui/services?paged&token={TEAM_TOKEN}"]
 DNS_NAMES = ["A svc-0.service.consul", "SRV svc-0.service.consul",
              "A big.service.consul", "SRV _big._http.service.consul",

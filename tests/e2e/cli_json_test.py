@@ -76,6 +76,7 @@ CASES = [
     ("migrate status", '"Phase": "none"'),
     ("operator autopilot get-config", '"CleanupDeadServers": true'),
     ("operator autopilot state", '"Servers"'),
+    ("operator clients", '"Name": "key/"'),
     ("operator features", '"Used": true'),
     ("operator raft list-peers", '"Leader": true'),
     ("operator usage instances", '"dc1": {'),

@@ -80,7 +80,8 @@ def https_backlog(binary, home):
     check(all(client.recv(1) for client in clients), "all get a server hello")
 
 
-@test("a lasting backlog rejects reads, but no renewal, and then ends")
+@test("a lasting backlog rejects reads, but no renewal and no light client, "
+      "and then ends")
 def shedding(binary):
     node = Node(binary, config={"limits": {"http_max_conns_per_client": 0},
                                 "log_level": "warn"})
@@ -90,6 +91,7 @@ def shedding(binary):
                        {"TTL": "1h", "Checks": []}).json()["ID"]
     requests = ["GET /v1/kv/a"] * 4 + [f"PUT /v1/session/renew/{session}"]
     clients = [(node.connect(), request) for request in requests * 100]
+    clients.append((node.connect(source=node.address), "GET /v1/kv/a?raw"))
 
     def rejects_reads():
         with paused(node, 0.55):
@@ -98,8 +100,10 @@ def shedding(binary):
                     f"{request} HTTP/1.1\r\nHost: x\r\n\r\n".encode())
         failures = {(request, status) for client, request in clients
                     if (status := read_answer(client)[0]) != 200}
-        check(failures <= {(requests[0], 429)}, f"unexpected: {failures}")
-        return failures
+        check(failures <= {(requests[0], 429), (clients[-1][1], 429)},
+              f"unexpected: {failures}")
+        # The first rejections of an overload do not know the heavy client yet.
+        return failures == {(requests[0], 429)}
     until("reads are rejected", rejects_reads, seconds=60)
     node.http("GET", "/v1/kv/a").ok()
 

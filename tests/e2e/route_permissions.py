@@ -396,6 +396,16 @@ rows(("GET /v1/operator/autopilot/configuration", "operator:read"),
      ("GET /v1/operator/watchers?key=guarded", "operator:read"),
      ("GET /v1/snapshot/backups", "operator:read"),
      ("GET /v1/snapshot", "acl:write"))
+LIMIT = "/v1/operator/rate-limit"
+RATE = {"Rate": 1000, "TTL": "1s"}
+rows(("GET /v1/operator/clients", "operator:read"),
+     ("GET /v1/operator/clients/storage", "operator:read"),
+     ("GET /v1/internal/client-usage", "operator:read"),
+     (f"PUT {LIMIT}/host/127.0.0.9", "operator:write", RATE),
+     (f"DELETE {LIMIT}/host/127.0.0.9", "operator:write"),
+     (f"DELETE {LIMIT}/token/$uuid", "operator:write"))
+rows((f"PUT {LIMIT}/token/$uuid", "operator:write", RATE), allowed=(200, 404))
+rows(("PUT /v1/internal/client-usage", "node:write", "[]"), scope=AGENT)
 rows(("GET /v1/operator/migration", "operator:read"))
 MIGRATE = "operator:write acl:write"
 rows(("PUT /v1/operator/migration/start", MIGRATE,

@@ -4,8 +4,11 @@
 import re
 import time
 
+from acl_setup import ACL
 from browser import ENTER, check_console
+from busy_clients import Token, operator, statuses
 from cluster import Cluster
+from jwt_issuer import start_with_acls
 from node import Node, check, contains, equal, main, test, until
 from proxies import Service, Sidecar, define, intend
 from proxies import register as register_with_sidecar
@@ -145,6 +148,22 @@ def rejected_configuration(binary, home):
         look_at(tab, "topology")
     tab.press("j", ENTER)
     tab.until_text("web", ".vertex.center")
+
+
+@test("a flood: the page names the token, its limit and what it stores")
+def busiest_clients(binary):
+    node = start_with_acls(binary, "-node=s1", settings={"acl": ACL})
+    flooder = Token(node, "<b>nightly</b> export")
+    node.put("/v1/kv/export/daily/1", "x" * 90_000, headers=flooder.headers)
+    statuses(node, "/v1/kv/export/daily/1", 200, flooder.headers, node.address)
+    operator(node, "rate-limit set", flooder.flag, "-rate=50").ok()
+    tab = see_with(ACL["tokens"]["agent"], node, "dc1/cluster", "Raft")
+    tab.click_text("Busiest clients")
+    tab.until_text("export/daily/")
+    tab.click_text("Bytes", "main option")
+    tab.until_text("<b>nightly</b> export", ".of-busy-clients tbody tr")
+    contains(tab.text(".of-rate-limits"), flooder.accessor)
+    look_at(tab, "clients")
 
 
 main()

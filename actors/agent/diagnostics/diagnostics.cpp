@@ -443,6 +443,7 @@ diagnostics_actor::behavior_type diagnostics(diagnostics_ptr self,
       },
       [=](at::probe) {
         self->state.monitor->tick();
+        self->state.usage.tick(self, *self->state.context);
         schedule_monitor(self);
       },
       [=](at::report, const pool_event& event) {

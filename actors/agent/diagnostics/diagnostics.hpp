@@ -7,6 +7,7 @@
 #include "actors/agent/context.hpp"
 #include "actors/agent/diagnostics/health_monitor.hpp"
 #include "actors/agent/diagnostics/host_gauges.hpp"
+#include "actors/agent/diagnostics/usage_reporter.hpp"
 #include "actors/agent/events/user_events.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
 #include "protocol/gossip/member_incidents.hpp"
@@ -49,6 +50,7 @@ struct diagnostics_state {
   host_gauges host;
   gossip::member_incidents incidents;
   std::unique_ptr<health_monitor> monitor;
+  usage_reporter usage;
 };
 
 using diagnostics_ptr = io::pinned_ptr<diagnostics_actor, diagnostics_state>;

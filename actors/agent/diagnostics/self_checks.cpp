@@ -9,6 +9,7 @@
 #include "actors/metrics/process.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/diagnosis.hpp"
+#include "storage/state/clients/limits.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <fcntl.h>
@@ -155,6 +156,19 @@ agent_problems find_proxy_problems(const agent_context& context) {
   for (const auto& found : findings)
     problems.push_back({found.level, found.check, found.what, found.advice});
   return problems;
+}
+
+// It names no client, because agent:read is enough to see it.
+agent_problems find_client_limits(const agent_context& context) {
+  auto state = context.published->state.newest();
+  auto count = storage::client_limits_of(*state).records.size();
+  if (count == 0)
+    return {};
+  return {{health::severity::note, "client-limits",
+           "An operator has limited the rate of " + std::to_string(count) +
+               (count == 1 ? " client" : " clients") + " on {hosts}.",
+           "To see the limits and when they expire, run: praetor operator "
+           "clients"}};
 }
 
 // The servers' settings decide what the cluster accepts.

@@ -20,6 +20,7 @@ void poll_job_states(const agent_context& context);
 agent_problems find_host_problems(const agent_context& context,
                                   std::int64_t clock_ahead_ms);
 agent_problems find_proxy_problems(const agent_context& context);
+agent_problems find_client_limits(const agent_context& context);
 agent_problems find_security_gaps(const agent_config& config,
                                   bool encrypts_gossip);
 

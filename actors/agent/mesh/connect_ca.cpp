@@ -167,7 +167,8 @@ void sign_workload_csr(connect_ca_ptr self,
   auto lease = state.csr_quota.acquire(call.client());
   if (!lease)
     return respond(http::error_reply(429, "too many CSRs wait for Vault"));
-  if (auto ok = state.leaves.limit().take(ca->config_json, context.time->now());
+  if (auto ok = state.leaves.limit().take(ca->config_json, call.client(),
+                                          context.time->now());
       !ok)
     return respond(http::error_reply(429, ok.failure().text));
   auto settings = http::read_authority_settings(ca->config_json);

@@ -76,7 +76,7 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
   if (http::ca::uses_vault(*ca))
     return order_from_vault({ca, service, std::move(dns_names), client}, now_ms,
                             now);
-  if (auto ok = limit_.take(ca->config_json, now); !ok) {
+  if (auto ok = limit_.take(ca->config_json, client, now); !ok) {
     if (cached && std::cmp_less(now_ms / 1000, cached->leaf.valid_before))
       return lookup{cached, true};
     return ok.failure();
@@ -127,7 +127,8 @@ leaf_cache::order_from_vault(order ordered, std::uint64_t now_ms, instant now) {
   auto failed = failures_.find(ordered.service);
   bool has_failed = failed != failures_.end();
   if ((!has_failed || now_ms >= failed->second.retry_at_ms) &&
-      may_order(ordered) && limit_.take(ordered.ca->config_json, now)) {
+      may_order(ordered) &&
+      limit_.take(ordered.ca->config_json, ordered.client, now)) {
     pending_.emplace(ordered.service, ordered.client);
     orders_.push_back(std::move(ordered));
   }

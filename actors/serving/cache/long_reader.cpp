@@ -2,6 +2,7 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/job_lanes.hpp"
+#include "actors/serving/clients/usage.hpp"
 #include "http/replies.hpp"
 
 #include <caf/actor_system.hpp>
@@ -9,6 +10,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include <algorithm>
+#include <ctime>
 #include <mutex>
 #include <unordered_map>
 
@@ -74,6 +76,7 @@ struct long_reader_state {
   job_lanes<queued> lanes;
   fair_quota quota{long_reads_max};
   unsent_answers* unsent = nullptr;
+  std::shared_ptr<node_usage> usage;
   std::unordered_map<std::string, std::shared_ptr<pending_read>> pending;
   std::unordered_map<std::string, reusable> finished;
   std::size_t finished_after_sweep = 0;
@@ -87,10 +90,23 @@ using long_reader_ptr =
 using read_worker_actor =
     caf::typed_actor<caf::replies_to<at::read>::with<http::rendered_ptr>>;
 
+span worker_cpu_time() {
+  timespec time{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return std::chrono::seconds(time.tv_sec) + span(time.tv_nsec);
+}
+
+// A shared job is charged to the client that has requested it first.
 read_worker_actor spawn_read_worker(caf::actor_system& system,
-                                    const pending_read& read) {
-  auto work = [run = read.job.run, demand = read.demand](at::read) {
-    return run([&] { return demand->cancel_if_abandoned(); });
+                                    const pending_read& read,
+                                    const std::shared_ptr<node_usage>& usage) {
+  auto work = [run = read.job.run, demand = read.demand,
+               client = read.job.client, usage](at::read) {
+    auto began = worker_cpu_time();
+    auto response = run([&] { return demand->cancel_if_abandoned(); });
+    if (usage)
+      usage->charge_job(client, worker_cpu_time() - began);
+    return response;
   };
   return system.spawn<caf::lazy_init>(
       [work]() -> read_worker_actor::behavior_type { return {work}; });
@@ -166,7 +182,8 @@ void start_long_reads(long_reader_ptr self) {
       complete_long_read(self->state, *read, response);
       start_long_reads(self);
     };
-    request(self, spawn_read_worker(self->system(), *read), at::read::value)
+    request(self, spawn_read_worker(self->system(), *read, state.usage),
+            at::read::value)
         .then(done, [done](caf::error&) { done(nullptr); });
   }
 }
@@ -191,6 +208,8 @@ caf::result<http::rendered_ptr> enqueue_long_read(long_reader_ptr self,
   if (!is_shared) {
     read->job = job;
     read->size = job.size();
+    if (state.usage) // the loop's table may drop the client before the job ends
+      state.usage->charge_job(job.client, {});
     read->demand->join(job.presence);
   }
   instant now(self->clock().now().time_since_epoch());
@@ -209,10 +228,12 @@ caf::result<http::rendered_ptr> enqueue_long_read(long_reader_ptr self,
 } // namespace
 
 long_reader_actor spawn_long_reader(caf::actor_system& system,
-                                    unsent_answers* unsent, unsigned cores) {
+                                    unsent_answers* unsent, unsigned cores,
+                                    const std::shared_ptr<node_usage>& usage) {
   return system.spawn<caf::lazy_init>(
       [=](long_reader_ptr self) -> long_reader_actor::behavior_type {
         self->state.unsent = unsent;
+        self->state.usage = usage;
         self->state.lanes = job_lanes<long_reader_state::queued>(cores);
         return {[self](at::read, const long_read& job) {
           return enqueue_long_read(self, job);

@@ -68,6 +68,7 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
     };
     return audit_response(self, active_token(state), response, send);
   }
+  state.usage.end(*state.services, *response);
   if (active.snapshot && begin_snapshot_download(self, *response, source))
     return;
   auto completed = std::move(active.request);
@@ -126,6 +127,9 @@ public:
   model::author requester(std::uint64_t) const override {
     return {"", self_->state.services->node_context->node_name,
             client_address(self_->state)};
+  }
+  client_id account(std::uint64_t) const override {
+    return self_->state.usage.client();
   }
   std::string acl_datacenter(std::uint64_t) const override {
     return std::string(self_->state.active().request->query_value("dc"));
@@ -252,16 +256,16 @@ void forward_to_datacenter(http_session_ptr self,
 
 // -- requests -----------------------------------------------------------------
 
-void execute_route(http_session_ptr self, http::routed&& routed) {
+void execute_route(http_session_ptr self, http::routed&& routed,
+                   const std::string& token) {
   auto& state = self->state;
   auto& services = *state.services;
   if (routed.writes && services.may_write &&
       !services.may_write(state.stream->peer_address()))
     return send_response(self, http::error_reply(403, write_restricted));
   auto& active = state.active();
-  if (auto denial =
-          admit_request(services, *active.request, routed, *state.stream))
-    return send_response(self, denial);
+  if (!admit_active_request(state, active_handle(self), routed, token))
+    return;
   auto& action = routed.what;
   // After a change, all clients with a blocking query send their next request
   // at once. They get a low priority so that they do not delay other clients.
@@ -297,11 +301,12 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
 }
 
 void route_request(http_session_ptr self, const std::string& token) {
-  auto& state = self->state;
-  if (auto denial = admit_body(*state.services, *state.active().request))
+  auto& with = *self->state.services;
+  auto& active = *self->state.active().request;
+  self->state.usage.begin(active_handle(self), with, token);
+  if (auto denial = admit_body(with, active, self->state.usage.client()))
     return send_response(self, denial);
-  execute_route(self, http::dispatch(*state.active().request,
-                                     *state.services->node_context, token));
+  execute_route(self, http::dispatch(active, *with.node_context, token), token);
 }
 
 // Makes the next request the active one. Returns false if the session is busy

@@ -3,6 +3,7 @@
 #include "actors/base/log.hpp"
 #include "actors/net/byte_stream.hpp"
 #include "actors/runtime/loop.hpp"
+#include "actors/serving/clients/accounting.hpp"
 #include "actors/serving/http/audit_trail.hpp"
 #include "actors/serving/http/session_states.hpp"
 #include "actors/serving/open_request.hpp"
@@ -102,6 +103,7 @@ struct http_session_state {
   std::uint64_t request_id = 0;
   session_deadline deadline;
   request_times times;
+  request_usage usage;
   /// Identifies the client to `blocking_queries`. It is reused across queries.
   waiting_client_ptr client;
 };
@@ -128,6 +130,13 @@ std::unique_ptr<responder> make_body_gate(http_session_ptr self,
 /// Accepts or rejects a large body if one is pending. The session stays in
 /// `authorizing_body` while the token is being resolved.
 void authorize_body(http_session_ptr self);
+
+// -- session_admission.cpp ----------------------------------------------------
+
+/// Counts the active request and applies all limits. If it returns false, the
+/// request has been rejected or is about to be.
+bool admit_active_request(http_session_state& session, const open_request& call,
+                          const http::routed& routed, const std::string& token);
 
 // -- in_process.cpp -----------------------------------------------------------
 // The session's side of `own_api`, whose requests and responses are messages.

@@ -56,6 +56,7 @@ bool activate_in_process(http_session_state& session,
   const auto* client = parsed->find_header(client_header);
   session.stream = std::make_unique<in_process_stream>(
       std::move(caller), client ? *client : "127.0.0.1");
+  session.usage.forget_host();
   if (!http::read_target(*parsed)) {
     respond_in_process(*session.stream,
                        *http::error_reply(400, "400 Bad Request"), nullptr);

@@ -71,6 +71,8 @@ bool serve_from_view(http_session_state& session, const open_request& call,
     return false;
   if (auto hit = services.views->find(*query, services.time->now())) {
     services.count_request("cache.hit");
+    if (services.has_no_state) // no server sees this request
+      session.usage.count(services, received, routed, true);
     send_view_result(call, received, *hit);
     return true;
   }

@@ -30,18 +30,32 @@ model::outcome outcome_for_agent(const model::outcome& outcome) {
               error_for_agent(failure.code == errc::denied, failure.text)};
 }
 
+// Counts the request, and returns the response that rejects it, or null. The
+// operator's limits do not apply, because they would delay health updates.
+http::rendered_ptr admit_agent_call(rpc_server_ptr self,
+                                    const open_request& call,
+                                    const std::string& token, rate_class kind,
+                                    std::size_t bytes = 0) {
+  const auto& with = *self->state.with;
+  auto& usage = self->state.calls.at(call.number).usage;
+  usage.begin(call, with, token);
+  usage.count(with, bytes);
+  return apply_rate_limit(with, kind, usage.client());
+}
+
 // Calls `read` once the token's rights are known, and responds with its result.
 template <class Reply>
 caf::typed_response_promise<Reply>
-read_with_token(rpc_server_ptr self, const std::string& token,
-                const std::function<Reply()>& read) {
+read_with_token(rpc_server_ptr self, const std::string& node,
+                const std::string& token, const std::function<Reply()>& read) {
   auto promise = self->make_response_promise<Reply>();
   auto reply = std::make_shared<Reply>();
-  auto call = begin_call(self, {}, [=](const remote_reply& response) mutable {
-    if (response.status != 200)
-      reply->failure = error_of(response);
-    promise.deliver(std::move(*reply));
-  });
+  auto call = begin_call(self, {.node = node},
+                         [=](const remote_reply& response) mutable {
+                           if (response.status != 200)
+                             reply->failure = error_of(response);
+                           promise.deliver(std::move(*reply));
+                         });
   if (!call)
     return promise;
   auto& with = *self->state.with;
@@ -49,7 +63,7 @@ read_with_token(rpc_server_ptr self, const std::string& token,
     *reply = read();
     to.answer(http::empty_reply(200));
   };
-  if (auto denial = apply_rate_limit(with, rate_class::read))
+  if (auto denial = admit_agent_call(self, *call, token, rate_class::read))
     call->answer(denial);
   else
     when_known(*call, with, token, [respond, to = *call, &with] {
@@ -165,7 +179,9 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
                       "an agent may not send this type of write to a server"));
     return promise;
   }
-  if (auto denial = apply_rate_limit(with, rate_class::write)) {
+  if (auto denial =
+          admit_agent_call(self, *call, credentials.token, rate_class::write,
+                           (*command.data).size())) {
     call->answer(denial);
     return promise;
   }
@@ -191,14 +207,16 @@ caf::typed_response_promise<node_slice>
 read_for_agent(rpc_server_ptr self, const std::string& node,
                const std::string& token) {
   auto& with = *self->state.with;
-  return read_with_token<node_slice>(self, token, [=, &with]() -> node_slice {
-    auto who = is_trusted_agent(with, token) ? model::rights()
-                                             : rights_of(with, token);
-    if (!who)
-      return {who.failure(), {}};
-    auto newest = with.readers->newest();
-    return slice_of(storage::visible_node(newest->catalog, node, who->get()));
-  });
+  return read_with_token<node_slice>(
+      self, node, token, [=, &with]() -> node_slice {
+        auto who = is_trusted_agent(with, token) ? model::rights()
+                                                 : rights_of(with, token);
+        if (!who)
+          return {who.failure(), {}};
+        auto newest = with.readers->newest();
+        return slice_of(
+            storage::visible_node(newest->catalog, node, who->get()));
+      });
 }
 
 caf::typed_response_promise<remote_entries>
@@ -217,7 +235,7 @@ execute_for_datacenter(rpc_server_ptr self, const remote_query& query) {
   run.limit = query.limit;
   // The sender has put the client's token into a query that has none.
   return read_with_token<remote_entries>(
-      self, put->query.token, [definition = put->query, run, &with] {
+      self, {}, put->query.token, [definition = put->query, run, &with] {
         return run_remote_query(with, definition, run);
       });
 }

@@ -51,6 +51,7 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   state.numbers.erase(one.ticket);
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);
+  one.usage.end(*state.with, head.status, (body ? *body : head.body).size());
   check_views_later(self);
   if (one.reports_state_index)
     set_state_index(head, served_index(state.with->readers->source()));
@@ -119,6 +120,9 @@ public:
   model::author requester(std::uint64_t number) const override {
     return self_->state.calls.at(number).by;
   }
+  client_id account(std::uint64_t number) const override {
+    return self_->state.calls.at(number).usage.client();
+  }
   std::string acl_datacenter(std::uint64_t number) const override {
     return self_->state.calls.at(number).acl_datacenter;
   }
@@ -186,11 +190,6 @@ remote_reply refusal(int status, const std::string& why) {
   auto out = reply_head_of(*what, nullptr);
   out.body = *what->body;
   return out;
-}
-
-bool must_forward_to_leader(http::runs_on node, const shared_state& source) {
-  return (node == http::runs_on::server || node == http::runs_on::leader) &&
-         defers_to_leader(node, source);
 }
 
 // The failure makes an agent repeat the request at another server. Released
@@ -348,16 +347,17 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   one.acl_datacenter = acl_datacenter_of(*state.with, request);
   if (asked.ticket != 0)
     state.numbers.emplace(asked.ticket, to.number);
-  if (auto denial = admit_body(*state.with, request)) {
+  auto token = http::token_of(request);
+  one.usage.begin(to, *state.with, token);
+  if (auto denial = admit_body(*state.with, request, one.usage.client())) {
     to.answer(denial);
     return promise;
   }
-  auto token = http::token_of(request);
   auto routed = http::dispatch(request, context_of(state, asked), token);
   auto& what = routed.what;
-  if (auto denial = admit_request(*state.with, request, routed, asked))
-    to.answer(denial);
-  else if (auto* where = std::get_if<http::forward_action>(&what))
+  if (!admit_call(state, to, asked, request, routed))
+    return promise;
+  if (auto* where = std::get_if<http::forward_action>(&what))
     forward(self, to, *where, asked);
   else if (must_forward_to_leader(routed.placement.node, source))
     forward_to_leader(self, to, asked);

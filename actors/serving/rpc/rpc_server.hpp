@@ -1,10 +1,12 @@
 #pragma once
 
 #include "actors/runtime/loop.hpp"
+#include "actors/serving/clients/accounting.hpp"
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/serving/views/view_publisher.hpp"
 #include "actors/transport/reply_parts.hpp"
+#include "http/routes/placement.hpp"
 
 namespace praetor::actors {
 
@@ -41,6 +43,7 @@ struct rpc_server_state : rpc_server_parts {
     std::string client_name;
     std::string acl_datacenter; // see `responder`
     request_notes_ptr notes = {};
+    request_usage usage;
     std::shared_ptr<client_presence> presence; // created on demand
   };
 
@@ -63,6 +66,14 @@ using rpc_server_ptr = io::pinned_ptr<rpc_server_actor, rpc_server_state>;
 std::optional<open_request>
 begin_call(rpc_server_ptr self, model::author requester,
            std::function<void(remote_reply)> deliver, bool is_urgent = false);
+
+/// Counts a forwarded request and applies all limits. If it returns false, the
+/// request has been rejected or is about to be. In call_admission.cpp.
+bool admit_call(rpc_server_state& server, const open_request& call,
+                const remote_request& origin, const http::request& request,
+                const http::routed& routed);
+
+bool must_forward_to_leader(http::runs_on node, const shared_state& source);
 
 rpc_server_actor::behavior_type
 rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts);

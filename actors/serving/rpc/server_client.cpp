@@ -56,24 +56,18 @@ void send(server_client_ptr self, const job_ptr& one) {
   one->send(one);
 }
 
-// Counts the request. A limit that has changed begins anew.
-bool is_over_limit(server_client_state& state) {
-  if (!state.limit)
-    return false;
-  auto rate = state.limit->rate.load();
-  token_bucket wanted(std::max(rate, 0.0),
-                      std::max(state.limit->burst.load(), 0));
-  if (rate < 0)
-    state.bucket.reset();
-  else if (!state.bucket || !state.bucket->has_limits_of(wanted))
-    state.bucket = wanted;
-  return state.bucket && !state.bucket->take(state.time->now());
+// Counts the request.
+bool is_over_limit(server_client_state& state, client_id client) {
+  if (state.limit)
+    state.rate.configure(state.limit->rate, state.limit->burst);
+  return !state.rate.take(client, *state.time);
 }
 
 void begin(server_client_ptr self, bool changes_nothing,
            std::function<void(const job_ptr&)> how,
-           std::function<void(error)> give_up, bool is_limited = true) {
-  if (is_limited && is_over_limit(self->state))
+           std::function<void(error)> give_up, client_id client = {},
+           bool is_limited = true) {
+  if (is_limited && is_over_limit(self->state, client))
     return give_up(agent_rate_limited());
   auto one = std::make_shared<client_job>();
   one->until = self->state.time->now() + self->state.leader_wait;
@@ -223,6 +217,8 @@ void send_call(server_client_ptr self, read_batch::group group) {
   auto rpc = std::make_shared<read_batch::group>(std::move(group));
   auto finish = [self, rpc](remote_reply reply) {
     self->state.asked.erase(rpc->request.ticket);
+    if (self->state.has_acls)
+      self->state.rate.observe(rpc->request, reply.status);
     self->state.floor.observe(min_index_of(rpc->request).value_or(0),
                               take_state_index(reply));
     auto shared_reply = caf::make_message(std::move(reply));
@@ -261,7 +257,7 @@ void send_call(server_client_ptr self, read_batch::group group) {
             at::call::value, request);
       },
       [finish](error cause) { finish(failure_reply(std::move(cause))); },
-      !is_later_step);
+      self->state.rate.sender_of(rpc->request), !is_later_step);
 }
 
 void flush_reads(server_client_ptr self) {
@@ -310,8 +306,10 @@ forward_question(server_client_ptr self, const remote_question& original) {
     ask<remote_packet>(self, job, &server::rpc_server, done, at::resolve::value,
                        question);
   };
-  begin(self, true, std::move(send_question),
-        [promise](const error&) mutable { promise.deliver(remote_packet{}); });
+  begin(
+      self, true, std::move(send_question),
+      [promise](const error&) mutable { promise.deliver(remote_packet{}); },
+      client_at("dns"));
   return promise;
 }
 

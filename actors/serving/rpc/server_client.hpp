@@ -3,8 +3,8 @@
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/serving/rpc/read_batch.hpp"
+#include "actors/serving/rpc/rpc_rate.hpp"
 #include "actors/transport/state_index.hpp"
-#include "protocol/base/token_bucket.hpp"
 
 #include <atomic>
 
@@ -59,6 +59,7 @@ struct server_client_parts {
   /// ordinary delays are as long as the limits for that.
   bool probes_servers = true;
   std::shared_ptr<const request_limit> limit; // none: no limit
+  bool has_acls = false;
   /// The ACL token with which anti-entropy reads the catalog.
   std::function<std::string()> agent_token = [] { return std::string(); };
 };
@@ -120,7 +121,7 @@ struct server_client_state : server_client_parts {
   read_floor floor;
   /// Who has the request of that ticket.
   std::map<std::uint64_t, rpc_server_actor> asked;
-  std::optional<token_bucket> bucket; // while there is a limit
+  rpc_rate rate;
   bool tick_is_due = false;
   instant rebalance_due{};
   prng chance{1};

@@ -45,6 +45,22 @@ TEST_CASE_FIXTURE(session_fixture, "a backlog of writes rejects only writes") {
   CHECK(has(transact(), "HTTP/1.1 400"));
 }
 
+TEST_CASE_FIXTURE(session_fixture,
+                  "a backlog of writes spares a light client") {
+  services.admission = std::make_shared<admission_gates>();
+  const model::command put = model::kv_operation{};
+  std::vector<backlog_gate::lease> pending;
+  for (int rejected = 0; rejected < 50; world.pass(5ms)) {
+    if (auto lease = admit_write(services, put, client_id{1}))
+      pending.push_back(*lease);
+    else
+      ++rejected;
+  }
+  CHECK(admit_write(services, put, client_id{2}));
+  CHECK_FALSE(admit_write(services, put, client_id{1}));
+  CHECK(admit_write(services, model::client_limit_set{}, client_id{1}));
+}
+
 TEST_CASE_FIXTURE(session_fixture, "late forwarded requests are rejected, "
                                    "unless locks or operators need them") {
   auto is_rejected = [&](const char* method, const char* target) {
@@ -59,7 +75,7 @@ TEST_CASE_FIXTURE(session_fixture, "late forwarded requests are rejected, "
     request.target = target;
     REQUIRE(http::read_target(request));
     auto routed = http::dispatch(request, *services.node_context);
-    return admit_request(services, request, routed, origin) != nullptr;
+    return admit_request(services, request, routed, origin, {}) != nullptr;
   };
   CHECK(is_rejected("GET", "/v1/kv/a"));
   CHECK(is_rejected("PUT", "/v1/kv/a"));
@@ -87,8 +103,8 @@ TEST_CASE_FIXTURE(session_fixture,
     REQUIRE(http::read_target(request));
     auto node = *services.node_context;
     node.connect = true;
-    return apply_rate_limit(services, request, http::dispatch(request, node)) !=
-           nullptr;
+    return apply_rate_limit(services, request, http::dispatch(request, node),
+                            {}) != nullptr;
   };
   rates.write_rate = 0;
   CHECK_FALSE(is_rejected("/v1/discovery-chain/web"));
