@@ -93,7 +93,7 @@ void connection::refuse_body(body_refusal why) {
   reading.discarding = true;
   // Clients that write all before they read get the answer, too.
   reading.drain_max = std::max(reading.drain_max, reading.body_max);
-  reading.current.body = {};
+  std::string().swap(reading.current.body);
   reading.current.refused = std::move(why);
   reading.current.body_length = reading.content_length().value_or(0);
   ready_ = true;
@@ -153,6 +153,27 @@ void connection::discard_streamed_body() {
   reader_->drain_max = streamed_body;
   if (reader_->is_done())
     reader_.reset();
+}
+
+std::size_t head_bytes(const request& parsed) {
+  // The target also exists as its raw parts, and as its decoded parts.
+  auto bytes = parsed.method_text.size() + (3 * parsed.target.size()) +
+               (parsed.query.capacity() * sizeof(query_pairs::value_type)) +
+               (parsed.headers.capacity() * sizeof(header));
+  for (const auto& [name, value] : parsed.headers)
+    bytes += name.size() + value.size();
+  return bytes;
+}
+
+std::size_t connection::input_bytes() const {
+  return buffer_.capacity() + (reader_ ? head_bytes(reader_->current) +
+                                             reader_->current.body.capacity()
+                                       : 0);
+}
+
+const request* connection::arriving() const {
+  return has_request_header() && !reader_->handed_out ? &reader_->current
+                                                      : nullptr;
 }
 
 bool connection::wants_read() const {
@@ -369,7 +390,7 @@ void connection::pump() {
   if (!buffer_.empty() && !input_ended_)
     parsed_ += consume(std::string_view(buffer_).substr(parsed_));
   if (input_ended_ || parsed_ == buffer_.size()) {
-    buffer_ = {}; // an idle connection owns no heap
+    std::string().swap(buffer_); // an idle connection owns no heap
     parsed_ = 0;
   } else if (parsed_ > buffer_.size() / 2) {
     // Moves at most as many bytes as were parsed, so each byte once.

@@ -60,6 +60,9 @@ struct limits {
   std::size_t body_chunk_bytes = transfer_chunk_bytes;
 };
 
+/// The memory of a request's target and headers.
+std::size_t head_bytes(const request& parsed);
+
 class connection {
 public:
   /// Output to be written in order: first the head, then the body. Large
@@ -118,6 +121,11 @@ public:
   /// What is to be written since the last call.
   std::vector<piece> take_output();
   bool has_output() const { return !output_.empty(); }
+
+  /// The memory of the input that `next` has not returned yet.
+  std::size_t input_bytes() const;
+  /// The request whose body is arriving, or null.
+  const request* arriving() const;
 
   /// Whether more bytes are of use; if not, stop reading from the socket.
   bool wants_read() const;

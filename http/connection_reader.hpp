@@ -115,7 +115,7 @@ private:
     current.body_too_large = true;
     auto room = UINT64_MAX - current.body.size();
     current.body_length = current.body.size() + std::min(size, room);
-    current.body = {};
+    std::string().swap(current.body);
   }
 
   std::size_t on_chunk_body_impl(std::uint64_t, beast::string_view bytes,

@@ -81,7 +81,7 @@ struct grpc_connection::hooks {
     std::string text(reinterpret_cast<const char*>(value), value_size);
     if (key == ":path")
       it->opening.bytes = std::move(text);
-    else
+    else if (std::ranges::count(grpc_metadata_names, key) > 0)
       it->opening.metadata[std::move(key)] = std::move(text);
     return 0;
   }
@@ -94,7 +94,7 @@ struct grpc_connection::hooks {
     auto& events = of(user).events_;
     if (frame->hd.type == NGHTTP2_HEADERS &&
         frame->headers.cat == NGHTTP2_HCAT_REQUEST)
-      events.push_back(it->opening);
+      events.push_back(std::move(it->opening));
     if (frame->hd.flags & NGHTTP2_FLAG_END_STREAM)
       events.push_back({event::kind::ended, frame->hd.stream_id, {}, {}, true});
     return 0;
@@ -279,6 +279,14 @@ std::size_t grpc_connection::arriving() const {
   std::size_t sum = 0;
   for (auto& [id, open] : calls_)
     sum += open->incoming.size();
+  return sum;
+}
+
+std::size_t grpc_connection::held_bytes() const {
+  std::size_t sum = 0;
+  for (auto& [id, open] : calls_)
+    sum += sizeof(call) + open->incoming.capacity() +
+           open->outgoing.capacity() + open->why.size();
   return sum;
 }
 

@@ -5,6 +5,7 @@
 
 #include "protocol/base/result.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -22,6 +23,12 @@ inline constexpr std::size_t grpc_message_bytes_max = 4 << 20; // as gRPC's own
 inline constexpr std::uint32_t grpc_calls_max = 16;
 /// Metadata of one call.
 inline constexpr std::size_t grpc_metadata_bytes_max = 16 << 10;
+
+/// Other metadata is discarded, because each entry would take far more memory
+/// than its text.
+inline constexpr std::array<std::string_view, 5> grpc_metadata_names = {
+    "x-consul-token", "x-consul-namespace", "x-consul-partition", "user-agent",
+    "traceparent"};
 
 /// Those of gRPC's codes that we give.
 enum class grpc_code {
@@ -72,6 +79,8 @@ public:
   std::size_t waiting(call_id id) const;
   /// Bytes of messages that have arrived in part.
   std::size_t arriving() const;
+  /// The memory of all calls, including those two kinds of messages.
+  std::size_t held_bytes() const;
 
 private:
   struct call;

@@ -10,6 +10,8 @@ import os
 import re
 import sys
 
+import client_buffers
+
 # What each folder may include besides itself and the standard library.
 MAY_INCLUDE = {
     "protocol": set(),
@@ -402,6 +404,16 @@ def check_error_searches(source: Source) -> None:
                    "or a predicate of protocol/base/errors.hpp")
 
 
+def check_client_buffers(sources: list[Source], table: str) -> None:
+    lines = {
+        (source.path, name): source.line(position) for source in sources
+        if source.path.startswith(client_buffers.DIRECTORIES)
+        for name, position in client_buffers.members(source.code, (
+            range(start, end) for _, start, _, end in functions(source)))}
+    for finding in client_buffers.findings(table, lines):
+        report(*finding)
+
+
 def check_folders(root, folders):
     for folder in folders:
         for name in ("README.md", "meson.build"):
@@ -458,6 +470,7 @@ def main():
         check_functions(source)
         check_sleep(source)
         check_error_searches(source)
+    check_client_buffers(sources, files.get(client_buffers.TABLE, ""))
     check_folders(root, MAY_INCLUDE)
     check_listed(files, {path: text for path, text in files.items()
                          if path.endswith("meson.build")})

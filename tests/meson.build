@@ -220,7 +220,8 @@ e2e_scripts = run_command('sh', '-c',
 # These load or measure the machine, or boot a second one, and run alone.
 e2e_alone = ['bundles_test', 'busy_test', 'churn_test', 'cluster_test',
   'crowd_test', 'docker_test', 'generated_input_test', 'hostile_test',
-  'large_commands_test', 'rolling_agents_test', 'scale_test']
+  'large_commands_test', 'noisy_client_test', 'rolling_agents_test',
+  'scale_test']
 # The suite `churn` also runs under the sanitizers.
 e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
@@ -263,7 +264,7 @@ e2e_extended = e2e_sanitized + [
   'restore_gates_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'large_commands_test',
-  'scale_test',
+  'noisy_client_test', 'scale_test',
   # Hundreds of processes.
   'cli_help_test', 'consul_inventory_test', 'responses_test', 'lab_test',
   # A minute or more.

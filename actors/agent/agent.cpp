@@ -7,6 +7,7 @@
 #include "actors/config/runnable.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/client_turns.hpp"
 #include "http/records/agent/services.hpp"
 #include "http/records/mesh/mesh_checks.hpp"
 #include "http/records/mesh/proxies.hpp"
@@ -42,11 +43,6 @@ void end_wait(agent_ptr self, agent::waiter whose, const std::string& fault) {
   found.mapped()(fault);
 }
 
-void retire(agent_ptr self, const std::string& service) {
-  if (self->state.core.remove_service(service))
-    log::info("agent: deregistered service: service={}", service);
-}
-
 struct call_handler {
   agent_ptr self;
   bool pretty;
@@ -54,6 +50,9 @@ struct call_handler {
   const std::string& token;
   const model::author& by;
 
+  client_id client() const {
+    return client_of(who ? token : "", by.address, by.node);
+  }
   agent_state& state() const { return self->state; }
 
   // Answers when the change is settled: until then nothing was promised.
@@ -104,6 +103,11 @@ struct call_handler {
       fits = check_local_copies(state().local, **sidecar, true);
     if (!fits)
       return answer_now(self, error_reply(413, fits.failure().text));
+    fits = state().memory.admit(with_token(definition));
+    if (fits && *sidecar)
+      fits = state().memory.admit(with_token(**sidecar));
+    if (!fits)
+      return answer_now(self, error_reply(429, fits.failure().text));
     auto& proxy = *sidecar ? (*sidecar)->service : definition.service;
     if (auto warning = http::proxy_warning(proxy); !warning.empty())
       log::warn("agent: invalid setting: {}",
@@ -112,14 +116,13 @@ struct call_handler {
       if (auto no = refused(http::agent::register_service{**sidecar, false}))
         return answer_now(self, no);
       // Kept and synced on its own; the client waits for its service alone.
-      if (auto made = state().core.add_service(with_token(**sidecar), true);
-          !made)
+      if (auto made = add_service(state(), with_token(**sidecar), true); !made)
         return answer_now(self, error_reply(500, made.failure().text));
     }
     return settle(
         [&](auto whose) {
-          return state().core.add_service(with_token(definition),
-                                          asked.replace_checks, whose);
+          return add_service(state(), with_token(definition),
+                             asked.replace_checks, whose);
         },
         by_code);
   }
@@ -149,6 +152,7 @@ struct call_handler {
       if (!sidecar.empty())
         retire(self, sidecar);
       state().core.remove_service(asked.id, whose);
+      state().memory.update_service(asked.id);
       return status();
     });
   }
@@ -176,6 +180,8 @@ struct call_handler {
 
   agent_reply put_check(const model::check_definition& definition,
                         const char* type = "") {
+    if (auto ok = state().memory.admit(definition); !ok)
+      return answer_now(self, error_reply(429, ok.failure().text));
     return settle([&](auto whose) {
       return state().core.add_check(definition, type, whose);
     });
@@ -259,8 +265,7 @@ struct call_handler {
   }
 
   agent_reply operator()(const http::agent::get_service& asked) {
-    return get_local_service(self, asked, pretty,
-                             client_of(by.accessor, by.address, by.node));
+    return get_local_service(self, asked, pretty, client());
   }
 
   agent_reply operator()(const http::agent::health_by_id& asked) {
@@ -314,16 +319,12 @@ struct call_handler {
   }
 };
 
-void on_retire(agent_ptr self, const std::string& service) {
-  retire(self, service);
-  on_change(self);
-}
-
 // The only entry point of API requests, and thus the only ACL check.
 agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   auto& state = self->state;
   call_handler handler{self, action.pretty, action.who, action.token,
                        action.by};
+  io::bill_message(handler.client());
   if (auto denial = handler.refused(action.request))
     return answer_now(self, denial);
   if (auto reply = state.components.route(action))
@@ -375,6 +376,9 @@ void perform(agent_ptr self, const agent::output& out) {
     stop_checker(self, id);
   for (auto& id : out.start)
     start_checker(self, id);
+  for (auto* ids : {&out.stop, &out.start})
+    for (auto& id : *ids)
+      state.memory.update_check(id);
   if (out.tags_changed)
     wake_service_queries(state);
   for (auto ticket : out.unlook)
@@ -439,6 +443,8 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
   state.applied_config = state.context->current_config();
   state.rng = prng(seed);
   state.core = agent::core(settings_of(*state.context), seed + 1);
+  state.memory = {client_memory(), state.local,
+                  state.context->access != nullptr};
   state.core.set_tokens(tokens_of(*state.context));
   state.components = agent_components(self, state.context, state.rng.next());
   on_sync(self);

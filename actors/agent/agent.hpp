@@ -9,6 +9,7 @@
 
 #include "actors/agent/components.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/registration_memory.hpp"
 #include "protocol/agent/core.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
@@ -67,6 +68,7 @@ struct agent_state {
   std::shared_ptr<const agent_config> applied_config;
   agent::core core;
   const model::local_state& local = core.local();
+  registration_memory memory;
   bool is_carrying_out = false; // guards `carry_out` against recursion
   timer_id next_sync{};
   /// Records whose sync was denied by ACLs since the last anti-entropy run.
@@ -111,7 +113,13 @@ inline agent_reply answer_now(agent_ptr self, http::rendered_ptr response) {
   return promise;
 }
 
-// -- registration.cpp: definitions from configuration files ------------------
+// -- registration.cpp: adding and removing services --------------------------
+
+/// These also update `agent_state::memory`.
+status add_service(agent_state& state, model::service_definition definition,
+                   bool replaces_checks, agent::waiter whose = 0);
+void retire(agent_ptr self, const std::string& service);
+void on_retire(agent_ptr self, const std::string& service);
 
 /// Returns false and keeps the old definitions if the new ones are invalid.
 bool take_definitions(agent_ptr self, const local_definitions& wanted);

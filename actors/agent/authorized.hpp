@@ -5,6 +5,7 @@
 
 #include "actors/messages/interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/client_turns.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
 
@@ -23,7 +24,7 @@ struct authorized {
   model::author author;
 
   client_id client() const {
-    return client_of(author.accessor, author.address, author.node);
+    return client_of(rights ? token : "", author.address, author.node);
   }
 };
 
@@ -52,6 +53,7 @@ auto api_handler(Self self, void (*handle)(Self, const authorized<Request>&,
   return [self, handle](const authorized<Request>& call) {
     agent_reply promise =
         self->template make_response_promise<http::rendered_ptr>();
+    io::bill_message(call.client());
     handle(self, call, reply_callback_for(promise));
     return promise;
   };

@@ -73,6 +73,7 @@ void start_checker(agent_ptr self, const std::string& id) {
   auto& status = found->second.own_status();
   made.status = model::check_status::is_known(status) ? status : "";
   made.output = found->second.own_output();
+  made.client = state.memory.owner_of(made.definition.open());
   made.seed = state.rng.next();
   if (kind == "ttl")
     made.ttl_left = state.core.resume_ttl(id, state.context->wall_ms());

@@ -4,12 +4,42 @@
 #include "actors/agent/health_checker.hpp"
 
 #include "actors/base/sender.hpp"
+#include "actors/runtime/client_turns.hpp"
+#include "protocol/base/ascii.hpp"
 
 namespace praetor::actors {
 namespace {
 
 // How soon a check asks again for its service to go, at the earliest.
 constexpr span deregister_look = std::chrono::seconds(1);
+
+// The number of the tick that follows an eviction. Deadlines start at 1.
+constexpr std::uint64_t eviction_tick = 0;
+
+// The memory of a probe before it has a response.
+std::size_t probe_bytes(const model::check_definition& definition) {
+  constexpr std::size_t socket_bytes = 12U << 10; // with the tail of its output
+  constexpr std::size_t curl_bytes = 24U << 10;
+  constexpr std::size_t tls_bytes = 48U << 10;
+  constexpr std::size_t pattern_bytes = 64U << 10;
+  constexpr std::size_t process_bytes = 256U << 10;
+  constexpr std::size_t header_line_bytes = 96;
+  const bool has_tls =
+      equals_ignoring_case(definition.http.substr(0, 5), "https") ||
+      definition.tcp_use_tls || definition.grpc_use_tls ||
+      (!definition.h2ping.empty() && definition.h2ping_use_tls);
+  auto request = definition.http.size() + definition.body.size();
+  for (const auto& [name, values] : definition.header)
+    for (const auto& value : values)
+      request += header_line_bytes + name.size() + value.size();
+  return socket_bytes + (3 * request) + (has_tls ? tls_bytes : 0) +
+         (definition.http.empty() ? 0 : curl_bytes) +
+         (definition.grpc.empty() ? 0 : 3 * curl_bytes) +
+         (definition.expect_body.empty() ? 0 : pattern_bytes) +
+         (definition.args.empty() && definition.os_service.empty()
+              ? 0
+              : process_bytes);
+}
 
 void pass_on(health_checker_ptr self,
              const std::optional<health::change>& news) {
@@ -22,6 +52,7 @@ void pass_on(health_checker_ptr self,
 
 template <class... Ts>
 void later(health_checker_ptr self, span delay, const Ts&... what) {
+  self->state.means->time->cancel(self->state.timer);
   self->state.timer = self->state.means->time->remind(self, delay, what...);
 }
 
@@ -46,8 +77,20 @@ void arm_deadline(health_checker_ptr self) {
         state.means->time->remind(self, *wait, at::tick::value, number);
 }
 
+// A lack of memory is no evidence about the service, so the status stays. The
+// delay varies, so that the same checks do not lose every time.
+void postpone_probe(health_checker_ptr self) {
+  auto& state = self->state;
+  state.probe = {};
+  state.charge = {};
+  later(self, state.check->prompt_first_delay(0) + health::probe_slot_max,
+        at::probe::value);
+}
+
 void on_tick(health_checker_ptr self, std::uint64_t number) {
   auto& state = self->state;
+  if (number == eviction_tick && state.charge.is_evicted())
+    return postpone_probe(self);
   if (number != state.deadline)
     return;
   auto now = state.means->time->now();
@@ -60,12 +103,31 @@ void on_tick(health_checker_ptr self, std::uint64_t number) {
 
 void begin_probe(health_checker_ptr self) {
   auto& state = self->state;
+  if (!std::exchange(state.has_turn, false) && io::is_contended()) {
+    state.has_turn = true;
+    return io::queue_turn(state.client,
+                          std::bind_front(sender_to(self), at::probe::value));
+  }
+  auto definition = state.definition->open();
+  state.charge = {
+      *state.means->memory, memory_use::probe,
+      std::bind_front(sender_to(self), at::tick::value, eviction_tick)};
+  auto charge = [&state,
+                 fixed = probe_bytes(definition)](std::size_t buffered) {
+    state.buffered_bytes = std::max(state.buffered_bytes, buffered);
+    return state.charge.update({state.client, fixed + state.buffered_bytes});
+  };
+  if (!charge(0))
+    return;
   state.probe = state.means->start_probe(
-      state.definition->open(), state.check->rules(),
+      definition, state.check->rules(),
       [send = sender_to(self)](health::probe_result found) {
         send(at::report::value, std::move(found.status),
              std::move(found.output));
       });
+  state.probe.observe({charge, [client = state.client](span time) {
+                         io::bill_time(client, time);
+                       }});
 }
 
 void on_result(health_checker_ptr self, const std::string& status,
@@ -73,6 +135,8 @@ void on_result(health_checker_ptr self, const std::string& status,
   auto& state = self->state;
   auto now = state.means->time->now();
   state.probe = {}; // a run that is over is not worth its memory
+  state.charge = {};
+  state.buffered_bytes = 0;
   pass_on(self, state.check->on_result({status, output}, now));
   if (state.check->rules().deregister_after > span{})
     arm_deadline(self);
@@ -95,6 +159,7 @@ void health_checker(health_checker_ptr self,
                     const health_checker_parts& parts) {
   auto& state = self->state;
   state.means = parts.means;
+  state.client = parts.client;
   state.definition = parts.definition;
   state.check.emplace(
       health::make_settings(parts.definition.open(), parts.means->most),

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/base/client_memory.hpp"
 #include "actors/base/clock.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/probes/probe.hpp"
@@ -21,6 +22,7 @@ struct checker_means {
   clock* time = nullptr;
   probe_starter start_probe;
   health::limits most;
+  memory_ledger* memory = &client_memory();
 };
 
 /// What a checker begins with.
@@ -33,6 +35,7 @@ struct health_checker_parts {
   std::optional<span> ttl_left = {}; // default: the whole TTL
   /// Set for a check without a result: the number of the agent's checks.
   std::optional<std::size_t> prompt_among = {};
+  client_id client{};
 };
 
 struct health_checker_state;
@@ -47,6 +50,11 @@ struct health_checker_state {
   std::optional<model::packed_definition> definition;
   std::optional<health::check> check; // decides
   praetor::io::probe probe;
+  client_id client{};
+  memory_charge charge; // of the running probe
+  /// What the running probe has buffered, or the postponed one before it.
+  std::size_t buffered_bytes = 0;
+  bool has_turn = false;
   std::uint64_t deadline = 0; // number of the newest TTL timer
   timer_id timer;
   timer_id deadline_timer;

@@ -68,7 +68,8 @@ agent_reply get_local_service(agent_ptr self,
   auto& state = self->state;
   if (query.hash.empty() || !is_service_unchanged(state, query))
     return answer_now(self, service_response(state, query, pretty));
-  auto lease = state.service_query_quota.acquire(client);
+  auto lease =
+      state.service_query_quota.acquire(client, request_units(query.id.size()));
   if (!lease)
     return answer_now(
         self,

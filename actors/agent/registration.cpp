@@ -1,5 +1,5 @@
-// What the configuration files say of services and checks, at the start and
-// after a reload.
+// Adds and removes services, including those of the configuration files at the
+// start and after a reload.
 
 #include "actors/acl/tokens_file.hpp"
 #include "actors/agent/mesh/authority.hpp"
@@ -32,6 +32,27 @@ std::vector<std::string> apply_reloaded_config(agent_ptr self) {
   return overridden;
 }
 
+void retire(agent_ptr self, const std::string& service) {
+  if (self->state.core.remove_service(service))
+    log::info("agent: deregistered service: service={}", service);
+  self->state.memory.update_service(service);
+}
+
+void on_retire(agent_ptr self, const std::string& service) {
+  retire(self, service);
+  on_change(self);
+}
+
+status add_service(agent_state& state, model::service_definition definition,
+                   bool replaces_checks, agent::waiter whose) {
+  const auto& service = definition.service;
+  auto id = service.id.empty() ? service.name : service.id;
+  auto added =
+      state.core.add_service(std::move(definition), replaces_checks, whose);
+  state.memory.update_service(id);
+  return added;
+}
+
 bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   auto& state = self->state;
   apply_reloaded_config(self);
@@ -53,6 +74,7 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   // catalogue, which would otherwise lose it.
   state.core.restore(wanted.kept, {check_fault, http::stored_proxy_fault},
                      state.context->wall_ms());
+  state.memory.update_all();
   if (taken)
     state.core.compare();
   on_change(self);

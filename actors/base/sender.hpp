@@ -13,7 +13,7 @@
 namespace praetor::actors {
 
 /// Returns a function that sends its arguments to the actor as one message, if
-/// the actor still lives. To be called on the actor's own thread.
+/// the actor still lives. Any thread may call it.
 template <class Self>
 auto sender_to(const Self& self) {
   return [me = caf::actor_cast<caf::weak_actor_ptr>(self)](auto... what) {

@@ -251,6 +251,10 @@ status check_numbers(const agent_config& config) {
   if (config.checks_policy.output_max_size < 1)
     return bad_input("check_output_max_size must be positive, to discard check "
                      "output use the discard_check_output flag");
+  if (config.limits.memory_per_client_mb < 1)
+    return bad_input("limits.memory_per_client_mb must be at least 1");
+  if (auto total = config.limits.client_memory_mb; total != 0 && total < 16)
+    return bad_input("limits.client_memory_mb must be 0 or at least 16");
   auto& checks = config.checks_policy;
   if (checks.flap_limit < 0 || checks.flap_limit > health::flap_limit_max)
     return bad_input(

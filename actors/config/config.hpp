@@ -189,6 +189,8 @@ struct limit_settings {
   int rpc_max_burst = 1000;        // requests at once, when there is a rate
   span rpc_client_timeout{};       // 0: none, since probes detect a lost server
   server_rate_settings request_limits;
+  int client_memory_mb = 0;       // 0: a quarter of the usable memory
+  int memory_per_client_mb = 128; // a proxy with 4,000 upstreams fits
   friend bool operator==(const limit_settings&,
                          const limit_settings&) = default;
 };

@@ -67,10 +67,12 @@ void take_reloadable_settings(agent_config& running, agent_config fresh) {
         &acl_settings::agent_master_token, &acl_settings::replication_token,
         &acl_settings::registration_token, &acl_settings::dns_token})
     running.acl.*token = fresh.acl.*token;
-  for (auto limit : {&limit_settings::http_max_conns_per_client,
-                     &limit_settings::grpc_max_conns_per_client,
-                     &limit_settings::rpc_max_conns_per_client,
-                     &limit_settings::rpc_max_burst})
+  for (auto limit :
+       {&limit_settings::http_max_conns_per_client,
+        &limit_settings::grpc_max_conns_per_client,
+        &limit_settings::rpc_max_conns_per_client,
+        &limit_settings::rpc_max_burst, &limit_settings::client_memory_mb,
+        &limit_settings::memory_per_client_mb})
     running.limits.*limit = fresh.limits.*limit;
   running.limits.rpc_rate = fresh.limits.rpc_rate;
   running.limits.rpc_client_timeout = fresh.limits.rpc_client_timeout;

@@ -193,6 +193,14 @@ constexpr setting service_table[] = {
     RELOADED("limits.http_max_conns_per_client",
              config.limits.http_max_conns_per_client,
              "Maximum number of HTTP connections from one IP address."),
+    RELOADED("limits.client_memory_mb", config.limits.client_memory_mb,
+             "MiB of memory that all clients together may occupy with "
+             "connections, streams, probes and registrations. 0 means a "
+             "quarter of the memory that the agent can use."),
+    RELOADED("limits.memory_per_client_mb", config.limits.memory_per_client_mb,
+             "MiB of memory that one token or address may occupy with streams, "
+             "and as much with registrations. Its large requests and responses "
+             "may have twice as much, and its probes half."),
     FIXED("limits.https_handshake_timeout",
           config.limits.https_handshake_timeout,
           "Time within which an HTTPS client must complete the TLS handshake."),

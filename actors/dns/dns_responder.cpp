@@ -158,7 +158,8 @@ void send_failure(const dns_responder_state& state,
 // Forwards a query outside our domain, and the reply as it comes.
 void recurse(dns_responder_ptr self, const pending_ptr& job) {
   cancel_timing(job->from);
-  auto lease = self->state.recursions.acquire(job->from.client);
+  auto lease = self->state.recursions.acquire(
+      job->from.client, request_units(job->from.packet->size()));
   if (!self->state.help.recursors || !lease)
     return send_failure(self->state, job->from);
   self->state.help.recursors->ask(*job->from.packet, job->from.via,
@@ -341,7 +342,8 @@ void take_packet(dns_responder_state& state, const dns_question& question,
 void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
                 const dns_question& question) {
   auto& state = self->state;
-  auto lease = state.forwards.acquire(question.client);
+  auto lease = state.forwards.acquire(question.client,
+                                      request_units(question.packet->size()));
   if (!lease)
     return send_failure(state, question);
   state.has_forwarded = true;

@@ -145,7 +145,8 @@ void forward_dns_query(dns_responder_ptr self, const dns_question& question,
         else if (!repeat_last_reply(self, question, token))
           send_servfail(self, question);
       };
-  auto lease = state.forwards.acquire(question.client);
+  auto lease = state.forwards.acquire(question.client,
+                                      request_units(question.packet->size()));
   if (!lease)
     return on_packet({});
   state.has_forwarded = true;
@@ -161,7 +162,8 @@ bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
 void fetch_dns_view(dns_responder_ptr self, const dns_question& question,
                     const std::string& token, fetched_views fetched,
                     view_query query) {
-  auto lease = self->state.forwards.acquire(question.client);
+  auto lease = self->state.forwards.acquire(
+      question.client, request_units(question.packet->size()));
   if (!lease)
     return send_servfail(self, question);
   query.client = question.client;

@@ -29,6 +29,11 @@ bool public_calls::take(const http::grpc_connection::event& event) {
         grpc_call{{}, event.call, event.bytes, event.metadata, address_});
     for (const auto& [name, value] : event.metadata)
       opened.bytes += name.size() + value.size();
+    opened.bytes += event.bytes.size();
+    // A login ignores its token.
+    if (auto token = event.metadata.find("x-consul-token");
+        token != event.metadata.end() && !event.bytes.ends_with("/Login"))
+      opened.token = token->second;
     return true;
   }
   auto found = calls_.find(event.call);
@@ -53,7 +58,8 @@ void public_calls::deliver(const grpc_output& output) {
   auto found = calls_.find(output.call);
   if (found == calls_.end())
     return;
-  found->second.bytes = 0;
+  if (output.is_authenticated && !found->second.token.empty())
+    verified_token_ = found->second.token;
   is_authenticated_ = is_authenticated_ || output.is_authenticated;
   // The empty response is that of a logout, which succeeds for any secret.
   was_used_ = was_used_ || (output.message && !output.message->empty());

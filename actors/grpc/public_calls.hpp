@@ -55,13 +55,17 @@ public:
   /// Whether the client has authenticated, has a call in progress, or has had a
   /// successful one since this function was last called.
   bool keeps_open();
-  /// The size of the requests that have no response yet.
+  /// The size of the requests of the open calls.
   std::size_t held_bytes() const;
+  std::size_t size() const { return calls_.size(); }
+  /// The token of the latest successful call that had one, or empty.
+  const std::string& verified_token() const { return verified_token_; }
 
 private:
   struct open_call {
     std::unique_ptr<grpc_call> request; // until its message arrives
     std::size_t bytes = 0;
+    std::string token;
   };
 
   grpc_call make_call(std::int32_t id) const;
@@ -71,6 +75,7 @@ private:
   grpc_api_actor api_;
   http::grpc_connection* connection_ = nullptr;
   std::string address_;
+  std::string verified_token_;
   std::map<std::int32_t, open_call> calls_;
   bool is_authenticated_ = false;
   bool was_used_ = false;

@@ -4,6 +4,7 @@
 // libuv, in tests a list of what was written.
 
 #include "http/connection.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/base/time.hpp"
 
 #include <string>
@@ -19,6 +20,9 @@ public:
   virtual void write(std::vector<http::connection::piece> pieces) = 0;
   /// Bytes that the kernel has not taken yet.
   virtual std::size_t queued_bytes() const = 0;
+  /// Charges the connection to this client, with the bytes that the session
+  /// holds besides the queued output (see `memory_holding`).
+  virtual void hold(client_id client, std::size_t bytes, bool awaits_client) {}
   /// Starts or stops reading from the client.
   virtual void set_reading(bool on) = 0;
   /// Sends what is queued, then closes our direction.

@@ -1,6 +1,6 @@
 #include "actors/net/dns_sockets.hpp"
 
-#include "actors/net/client_socket.hpp"
+#include "actors/net/charged_socket.hpp"
 #include "actors/runtime/caf/tell.hpp"
 #include "actors/runtime/turn.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
@@ -293,22 +293,23 @@ private:
 };
 
 // One TCP client. Answers that come after its end find nobody.
-class tcp_client final : public client_socket {
+class tcp_client final : public charged_socket {
 public:
   tcp_client(loop& on, int socket, dns_responder_actor responder,
              client_id client, quota_lease lease)
-      : client_socket(turns_of(on).clients, socket, stream_read_bytes),
+      : charged_socket(turns_of(on).clients, socket, stream_read_bytes),
         answerer_(std::move(responder)), timer_(new uv_timer_t),
         client_(client), lease_(std::move(lease)) {
     uv_timer_init(on.raw(), timer_);
     timer_->data = this;
   }
 
-  void start(const ip_address& source) {
+  void serve(loop& on, const ip_address& source) {
     source_ = source;
+    constexpr std::size_t connection_bytes = 1024;
     self_ = std::static_pointer_cast<tcp_client>(shared_from_this());
     wait_again();
-    set_reading(true);
+    start(on, {memory_use::request, client_, connection_bytes});
   }
 
   // A client that does not read is not listened to either, and soon let go.
@@ -321,7 +322,9 @@ public:
     out[0].head += static_cast<char>(bytes.size() >> 8);
     out[0].head += static_cast<char>(bytes.size() & 0xFF);
     out[0].head += bytes;
+    count_output(out);
     send(std::move(out));
+    update_charge();
     set_reading(unsent() == 0);
   }
 
@@ -351,7 +354,7 @@ private:
     if (answerer_.is_behind())
       events &= ~std::uint32_t{EPOLLIN};
     if (events != 0)
-      client_socket::on_ready(events);
+      charged_socket::on_ready(events);
   }
 
   bool is_finished() const { return is_half_closed_ && open_queries_ == 0; }
@@ -395,6 +398,7 @@ private:
       at += frame_head + length;
     }
     pending_.erase(0, at);
+    hold(client_, pending_.capacity(), !pending_.empty());
   }
 
   void end() {
@@ -403,7 +407,7 @@ private:
     uv_close(reinterpret_cast<uv_handle_t*>(timer_), [](uv_handle_t* timer) {
       delete reinterpret_cast<uv_timer_t*>(timer);
     });
-    close();
+    close_charged();
     self_ = nullptr;
   }
 
@@ -439,7 +443,7 @@ void serve_dns_tcp(loop& on, int socket, dns_responder_actor responder) {
     return;
   }
   std::make_shared<tcp_client>(on, socket, std::move(responder), client, lease)
-      ->start(dns_source_of(peer));
+      ->serve(on, dns_source_of(peer));
 }
 
 } // namespace praetor::actors::io

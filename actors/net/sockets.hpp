@@ -8,6 +8,7 @@
 #include "actors/net/byte_stream.hpp"
 #include "actors/net/tls_server.hpp"
 #include "actors/runtime/loop.hpp"
+#include "protocol/base/fair/memory_ledger.hpp"
 
 #include <map>
 #include <mutex>
@@ -45,7 +46,8 @@ private:
 std::unique_ptr<byte_stream>
 make_stream(loop& on, int socket, std::string peer,
             std::shared_ptr<connection_counts> counts, http_session_actor who,
-            std::unique_ptr<tls_pipe> secure = nullptr);
+            std::unique_ptr<tls_pipe> secure = nullptr,
+            memory_use use = memory_use::request);
 
 /// A bound and listening TCP or Unix socket. Calls `accepted` on its loop's
 /// thread with each new socket and the peer's address.

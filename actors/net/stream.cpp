@@ -2,7 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/net/byte_stream.hpp"
-#include "actors/net/client_socket.hpp"
+#include "actors/net/charged_socket.hpp"
 #include "actors/net/read_buffer.hpp"
 #include "actors/net/socket_state.hpp"
 #include "actors/net/sockets.hpp"
@@ -14,24 +14,32 @@ namespace {
 
 using piece = http::connection::piece;
 
-class http_socket final : public client_socket {
+// A session with one ordinary request, and the buffers of OpenSSL.
+constexpr std::size_t idle_session_bytes = 8U << 10;
+constexpr std::size_t tls_session_bytes = 40U << 10;
+
+class http_socket final : public charged_socket {
 public:
   http_socket(loop& on, int socket, std::string peer,
               std::shared_ptr<connection_counts> counts, http_session_actor who,
               std::unique_ptr<tls_pipe> secure)
-      : client_socket(turns_of(on).clients, socket, read_buffer_bytes),
+      : charged_socket(turns_of(on).clients, socket, read_buffer_bytes),
         loop_(on), peer_(std::move(peer)), counts_(std::move(counts)),
         who_(std::move(who)), secure_(std::move(secure)) {}
 
   void write(std::vector<piece> pieces) {
-    if (!secure_)
-      return send(std::move(pieces));
-    secure_->write(std::move(pieces));
-    encrypt();
+    count_output(pieces);
+    if (secure_) {
+      secure_->write(std::move(pieces));
+      encrypt();
+    } else {
+      send(std::move(pieces));
+    }
+    update_charge();
   }
 
   // Of plain text with TLS.
-  std::size_t queued() const {
+  std::size_t queued() const override {
     return unsent() + (secure_ ? secure_->waiting() : 0);
   }
 
@@ -62,7 +70,7 @@ public:
     if (is_closed())
       return;
     counts_->remove(peer_);
-    close();
+    close_charged();
   }
 
   const std::string& peer() const { return peer_; }
@@ -161,6 +169,10 @@ public:
   std::size_t queued_bytes() const override {
     return socket_ ? socket_->queued() : 0;
   }
+  void hold(client_id client, std::size_t bytes, bool awaits_client) override {
+    if (socket_)
+      socket_->hold(client, bytes, awaits_client);
+  }
   void set_reading(bool on) override {
     if (socket_)
       socket_->set_reading(on);
@@ -197,12 +209,15 @@ private:
 std::unique_ptr<byte_stream>
 make_stream(loop& on, int socket, std::string peer,
             std::shared_ptr<connection_counts> counts, http_session_actor who,
-            std::unique_ptr<tls_pipe> secure) {
+            std::unique_ptr<tls_pipe> secure, memory_use use) {
   PRAETOR_ASSERT(on.on_thread());
+  const socket_account account{use, client_at(peer),
+                               idle_session_bytes +
+                                   (secure ? tls_session_bytes : 0)};
   auto made = std::make_shared<http_socket>(on, socket, std::move(peer),
                                             std::move(counts), std::move(who),
                                             std::move(secure));
-  made->set_reading(true);
+  made->start(on, account);
   return std::make_unique<owned_stream>(std::move(made));
 }
 

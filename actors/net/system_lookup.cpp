@@ -40,6 +40,24 @@ lookup_result resolve_blocking(const std::string& host) {
   return resolved;
 }
 
+// Without exceptions, std::thread would abort at the limit on threads.
+bool start_resolver_thread(void* (*run)(void*)) {
+  // Stacks count against RLIMIT_DATA, and the default ones would take 2 GiB.
+  constexpr std::size_t stack_bytes = 512U << 10;
+  pthread_attr_t attributes;
+  ::pthread_attr_init(&attributes);
+  ::pthread_attr_setstacksize(&attributes, stack_bytes);
+  pthread_t thread{};
+  const int failure = ::pthread_create(&thread, &attributes, run, nullptr);
+  ::pthread_attr_destroy(&attributes);
+  if (failure != 0)
+    return false;
+  // With the inherited name, the metrics would count it as a loop.
+  ::pthread_setname_np(thread, "resolver");
+  ::pthread_detach(thread);
+  return true;
+}
+
 } // namespace
 
 struct system_lookup::pool {
@@ -64,16 +82,9 @@ system_lookup::system_lookup(uv_loop_t* loop, std::string host,
   auto& shared = shared_pool();
   const std::lock_guard lock(shared.mutex);
   if (!shared.waiters.contains(host_)) {
-    if (shared.threads < system_lookup_threads_max) {
-      // Without exceptions, std::thread would abort at the limit on threads.
-      pthread_t thread{};
-      if (::pthread_create(&thread, nullptr, serve_queue, nullptr) == 0) {
-        // With the inherited name, the metrics would count it as a loop.
-        ::pthread_setname_np(thread, "resolver");
-        ::pthread_detach(thread);
-        ++shared.threads;
-      }
-    }
+    if (shared.threads < system_lookup_threads_max &&
+        start_resolver_thread(serve_queue))
+      ++shared.threads;
     if (shared.threads == 0) {
       deliver({{}, "cannot start a thread for the system's resolver"});
       return;
@@ -86,8 +97,11 @@ system_lookup::system_lookup(uv_loop_t* loop, std::string host,
 system_lookup::~system_lookup() {
   auto& shared = shared_pool();
   const std::lock_guard lock(shared.mutex);
-  if (auto entry = shared.waiters.find(host_); entry != shared.waiters.end())
+  if (auto entry = shared.waiters.find(host_); entry != shared.waiters.end()) {
     entry->second.erase(this);
+    if (entry->second.empty() && std::erase(shared.queue, host_) > 0)
+      shared.waiters.erase(entry);
+  }
   uv_close(reinterpret_cast<uv_handle_t*>(wakeup_), [](uv_handle_t* handle) {
     delete reinterpret_cast<uv_async_t*>(handle);
   });
@@ -99,13 +113,12 @@ void* system_lookup::serve_queue(void*) {
   while (!shared.queue.empty()) {
     auto entry = shared.waiters.find(shared.queue.front());
     shared.queue.pop_front();
-    if (const auto& [host, lookups] = *entry; !lookups.empty()) {
-      lock.unlock();
-      auto resolved = resolve_blocking(host);
-      lock.lock();
-      for (auto* lookup : lookups)
-        lookup->deliver(resolved);
-    }
+    const auto& [host, lookups] = *entry;
+    lock.unlock();
+    auto resolved = resolve_blocking(host);
+    lock.lock();
+    for (auto* lookup : lookups)
+      lookup->deliver(resolved);
     shared.waiters.erase(entry);
   }
   --shared.threads;

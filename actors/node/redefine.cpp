@@ -2,6 +2,8 @@
 
 #include "actors/node/parts.hpp"
 
+#include "actors/node/memory_limits.hpp"
+
 #include <caf/send.hpp>
 
 namespace praetor::actors {
@@ -18,6 +20,7 @@ void node::define(const agent_config& config,
   parts.dns.configure(config);
   parts.watches.configure(config);
   parts.limit_requests(config);
+  limit_client_memory(config.limits);
   parts.tls_guard.on_loaded(config);
 }
 

@@ -22,13 +22,16 @@ public:
   /// Cancels a match, whose callback is then not called.
   ~body_matcher();
 
-  void append(std::string_view bytes);
+  /// Returns the memory of the collected body.
+  std::size_t append(std::string_view bytes);
   void clear();
 
   /// Calls `done` at once if the match is cheap. Otherwise libuv's thread pool
   /// runs it, so that it cannot delay the loop's clients. Call it only once.
   void match(uv_loop_t* loop, callback done);
   bool is_matching() const { return is_matching_; }
+  /// The CPU time that a completed match has taken on the pool.
+  span pool_time() const;
 
 private:
   struct job;

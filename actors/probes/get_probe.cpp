@@ -49,6 +49,8 @@ protected:
   }
 
   void on_bytes(std::string_view bytes) override {
+    if (!answer_.has_head())
+      report_buffered(head_bytes_ += 2 * bytes.size());
     answer_.on_bytes(bytes);
     proceed();
   }
@@ -87,6 +89,7 @@ private:
     other_ = start_by_curl(
         driver_, std::move(options_),
         [this](health::probe_result found) { finish(std::move(found)); });
+    other_.observe(observer);
   }
 
   std::shared_ptr<http_prober::driver> driver_;
@@ -95,6 +98,7 @@ private:
   output_tail body_;
   health::http_answer answer_;
   std::uint64_t began_ = 0;
+  std::size_t head_bytes_ = 0; // with the spare capacity of their buffer
   bool is_passed_on_ = false;
   probe other_;
 };

@@ -217,6 +217,7 @@ struct http_prober::driver::watch {
   uv_poll_t poll{};
   curl_socket_t socket{};
   std::shared_ptr<driver> owner;
+  std::weak_ptr<probe_run> run;
 };
 
 http_prober::driver::driver(uv_loop_t* loop, probe_rules_ptr rules)
@@ -282,7 +283,8 @@ void http_prober::driver::give_back(easy_handle used) {
 }
 
 void http_prober::driver::note_intricate(const std::string& url) {
-  if (intricate_.size() < intricate_urls_max)
+  constexpr std::size_t url_bytes_max = 512;
+  if (intricate_.size() < intricate_urls_max && url.size() <= url_bytes_max)
     intricate_.insert(url);
 }
 
@@ -299,7 +301,7 @@ void http_prober::driver::remove(CURL* easy) {
   curl().multi_remove_handle(multi_, easy);
 }
 
-int http_prober::driver::on_socket(CURL*, curl_socket_t socket, int what,
+int http_prober::driver::on_socket(CURL* easy, curl_socket_t socket, int what,
                                    void* self, void* known) {
   auto* me = static_cast<driver*>(self);
   auto* one = static_cast<watch*>(known);
@@ -321,6 +323,10 @@ int http_prober::driver::on_socket(CURL*, curl_socket_t socket, int what,
     fresh->poll.data = fresh.get();
     fresh->socket = socket;
     fresh->owner = me->shared_from_this();
+    void* transfer = nullptr;
+    curl().easy_getinfo(easy, CURLINFO_PRIVATE, &transfer);
+    if (transfer)
+      fresh->run = static_cast<http_transfer*>(transfer)->weak_from_this();
     one = fresh.release();
     curl().multi_assign(me->multi_, socket, one);
   }
@@ -343,6 +349,8 @@ void http_prober::driver::on_ready(uv_poll_t* poll, int error, int events) {
   int flags = (error < 0 ? CURL_CSELECT_ERR : 0) |
               (events & UV_READABLE ? CURL_CSELECT_IN : 0) |
               (events & UV_WRITABLE ? CURL_CSELECT_OUT : 0);
+  const auto run = one->run.lock();
+  const probe_run::timed_step step(run.get());
   one->owner->act(one->socket, flags);
 }
 

@@ -35,6 +35,13 @@ public:
   }
 
 protected:
+  /// libcurl stores each line of the response's head. Returns their memory.
+  std::size_t count_header(std::size_t size) {
+    constexpr std::size_t line_bytes = 96;
+    return header_bytes_ += line_bytes + size;
+  }
+  std::size_t header_bytes_ = 0;
+
   http_transfer(std::shared_ptr<http_prober::driver> with, span timeout,
                 probe_callback done);
   ~http_transfer() override;

@@ -346,6 +346,8 @@ private:
       return finish({std::to_string(code), std::string(body_.last())});
     auto conclude = [this, status = static_cast<int>(code)](
                         const health::body_verdict& body) {
+      if (matcher_)
+        observer.on_work(matcher_->pool_time());
       finish(health::apply_expectations(
           options_.expected, status, body,
           health::http_result(options_.method, options_.url, status,
@@ -399,6 +401,7 @@ private:
   // come before the one that counts.
   static size_t on_header(char* bytes, size_t, size_t size, void* run) {
     auto* self = static_cast<http_run*>(run);
+    self->report_buffered(self->count_header(size));
     std::string_view line(bytes, size);
     while (line.ends_with('\n') || line.ends_with('\r'))
       line.remove_suffix(1);
@@ -416,7 +419,8 @@ private:
     auto* self = static_cast<http_run*>(run);
     self->body_.append({bytes, size});
     if (self->matcher_)
-      self->matcher_->append({bytes, size});
+      self->report_buffered(self->header_bytes_ +
+                            self->matcher_->append({bytes, size}));
     return size;
   }
 

@@ -28,7 +28,23 @@ void probe_run::on_timer(uv_timer_t* timer) {
   // The loop's idea of the time may be old; a timeout must not be short.
   uv_update_time(self->loop_);
   uv_timer_start(timer, on_timer, to_milliseconds(self->timeout_), 0);
+  const timed_step step(self);
   self->begin();
+}
+
+probe_run::timed_step::timed_step(probe_run* run) : run_(run) {
+  if (run_)
+    run_->step_began_ = uv_hrtime();
+}
+
+probe_run::timed_step::~timed_step() {
+  if (run_)
+    run_->end_step();
+}
+
+void probe_run::end_step() {
+  if (auto began = std::exchange(step_began_, 0); began > 0)
+    observer.on_work(span(uv_hrtime() - began));
 }
 
 void probe_run::cancel() {
@@ -54,6 +70,7 @@ void probe_run::end() {
     return;
   is_over_ = true;
   release();
+  end_step(); // the result's callback runs other actors
   uv_close(reinterpret_cast<uv_handle_t*>(&timer_), [](uv_handle_t* handle) {
     static_cast<probe_run*>(handle->data)->drop();
   });

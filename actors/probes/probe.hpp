@@ -24,6 +24,13 @@ namespace praetor::io {
 /// destroy the probe, and whatever else it likes.
 using probe_callback = std::function<void(health::probe_result)>;
 
+/// Learns what a probe costs. It must not cancel the probe.
+struct probe_observer {
+  /// The memory for the target's response has grown.
+  std::function<void(std::size_t bytes)> on_buffering = [](std::size_t) {};
+  std::function<void(span)> on_work = [](span) {};
+};
+
 class probe_run : public std::enable_shared_from_this<probe_run> {
 public:
   probe_run(const probe_run&) = delete;
@@ -35,6 +42,20 @@ public:
 
   /// Ends without a result; harmless when the run is over.
   void cancel();
+
+  probe_observer observer;
+
+  /// Reports the time from its construction until its end or the run's end.
+  class timed_step {
+  public:
+    explicit timed_step(probe_run* run);
+    timed_step(const timed_step&) = delete;
+    timed_step& operator=(const timed_step&) = delete;
+    ~timed_step();
+
+  private:
+    probe_run* run_; // may be null
+  };
 
 protected:
   probe_run(uv_loop_t* loop, span timeout, probe_callback done);
@@ -48,6 +69,11 @@ protected:
   span timeout() const { return timeout_; }
   bool is_over() const { return is_over_; }
 
+  void report_buffered(std::size_t bytes) const {
+    if (!is_over_)
+      observer.on_buffering(bytes);
+  }
+
   /// Ends with a result. What comes after it is ignored.
   void finish(health::probe_result found);
   /// Critical, for this reason.
@@ -60,12 +86,14 @@ protected:
 private:
   static void on_timer(uv_timer_t* timer);
   void end();
+  void end_step();
 
   uv_loop_t* loop_;
   span timeout_;
   probe_callback done_;
   uv_timer_t timer_{};
   std::shared_ptr<probe_run> self_;
+  std::uint64_t step_began_ = 0; // by `uv_hrtime`; 0 outside a step
   int held_ = 0;
   bool has_begun_ = false;
   bool is_over_ = false;
@@ -82,6 +110,10 @@ public:
   ~probe() { cancel(); }
 
   void cancel();
+  void observe(probe_observer observer) {
+    if (auto run = run_.lock())
+      run->observer = std::move(observer);
+  }
 
 private:
   std::weak_ptr<probe_run> run_;

@@ -174,6 +174,7 @@ void connecting::start_attempt_timer() {
 }
 
 void connecting::on_connected(int error) {
+  const timed_step step(this);
   if (error == 0) {
     uv_timer_stop(&attempt_->timer);
     return on_connection();
@@ -197,6 +198,7 @@ void connecting::listen() {
   };
   auto on_read = [](uv_stream_t* socket, ssize_t count, const uv_buf_t* from) {
     auto* one = static_cast<attempt*>(socket->data);
+    const timed_step step(&*one->run);
     if (one->run->attempt_ != one || count == 0)
       return;
     if (count > 0)

@@ -3,6 +3,7 @@
 #include "actors/proxies/catalog_streams.hpp"
 #include "actors/proxies/stream.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/client_turns.hpp"
 
 namespace praetor::actors {
 namespace catalog_xds {
@@ -30,7 +31,11 @@ using self_ptr = io::pinned_ptr<catalog_proxies_actor, actor_state>;
 void continue_work(self_ptr self) {
   if (self->state.streams->has_work() &&
       !std::exchange(self->state.is_flushing, true))
-    self->send(self, at::flush::value);
+    io::await_turn(self, client_id{}, [=] {
+      self->state.is_flushing = false;
+      self->state.streams->work();
+      continue_work(self);
+    });
 }
 
 void schedule_tick(self_ptr self) {
@@ -44,15 +49,21 @@ void schedule_tick(self_ptr self) {
                             at::tick::value);
 }
 
-void follow_query(self_ptr self, std::int32_t group, const std::string& scope,
-                  const std::string& query, bool follows) {
+void follow_query(self_ptr self, const plan_group& group,
+                  const std::string& scope, const std::string& query,
+                  bool follows) {
   auto& state = self->state;
   auto& feeds = state.feeds.at(std::hash<std::string>()(query) % feed_actors);
   if (!feeds)
     feeds = io::spawn_on(self->system(), state.parts->on, proxy_feeds,
                          state.feed_parts);
-  feed_wishes wishes{
-      caf::actor_cast<feed_reader_actor>(self), group, scope, {}, {}};
+  feed_wishes wishes{caf::actor_cast<feed_reader_actor>(self),
+                     group.id,
+                     scope,
+                     {},
+                     {},
+                     {},
+                     group.client};
   (follows ? wishes.begun : wishes.ended).push_back(query);
   self->send(feeds, at::watch::value, std::move(wishes));
 }
@@ -122,11 +133,16 @@ run(self_ptr self, std::shared_ptr<const catalog_proxies_parts> parts) {
   auto send = [=](const catalog_reader_actor& session, catalog_update update) {
     self->send(session, at::report::value, std::move(update));
   };
+  auto open_charge = [=](std::int32_t group) {
+    return memory_charge(client_memory(), memory_use::stream,
+                         evictor_for(self, group));
+  };
   state.streams = std::make_unique<catalog_streams>(
       *state.parts, *tokens,
       catalog_streams::effects{send, std::bind_front(resolve_token, self),
                                std::bind_front(follow_query, self),
-                               std::bind_front(audit_denial, self)});
+                               std::bind_front(audit_denial, self),
+                               open_charge});
   schedule_tick(self);
   return {
       [=](at::watch, const catalog_subscription& client) {
@@ -137,11 +153,6 @@ run(self_ptr self, std::shared_ptr<const catalog_proxies_parts> parts) {
       },
       [=](at::report, const feed_news& news) {
         self->state.streams->learn(news);
-        continue_work(self);
-      },
-      [=](at::flush) {
-        self->state.is_flushing = false;
-        self->state.streams->work();
         continue_work(self);
       },
       [=](at::tick) {

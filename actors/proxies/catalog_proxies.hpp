@@ -33,14 +33,14 @@ struct catalog_subscription {
   std::string proxy = {}; // its service ID
   std::string envoy_version = {};
   std::string address = {}; // of the connection
+  client_id account{};      // applies once the token is verified
 };
 
 using catalog_proxies_actor =
     caf::typed_actor<caf::reacts_to<at::watch, catalog_subscription>,
                      caf::reacts_to<at::unwatch, catalog_subscription>,
                      caf::reacts_to<at::report, feed_news>,
-                     /// Does the next slice of planning and reviewing.
-                     caf::reacts_to<at::flush>, caf::reacts_to<at::tick>>;
+                     caf::reacts_to<at::tick>>;
 
 struct catalog_proxies_parts {
   io::loop* on = nullptr;

@@ -81,7 +81,7 @@ catalog_streams::catalog_streams(const catalog_proxies_parts& parts,
                                  token_pool& tokens, effects act)
     : parts_(&parts), services_(parts.services),
       jobs_(&services_->readers->source().jobs), tokens_(&tokens),
-      act_(std::move(act)), groups_(act_.subscribe) {}
+      act_(std::move(act)), groups_(act_.subscribe, act_.open_charge) {}
 
 bool catalog_streams::add(stream_key key, const catalog_subscription& client) {
   streams_.emplace(key, stream{key, client, client.node + "/" + client.proxy,
@@ -222,8 +222,9 @@ void catalog_streams::regroup(stream& open) {
   auto key =
       common ? "+" + http::xds::sharing_key(*common)
              : fmt::format("{}/{}", fmt::ptr(open.record.get()), site.address);
-  auto& group = groups_.join(open.key, *open.token, key,
-                             common ? *common : *open.record, site);
+  auto& group =
+      groups_.join(open.key, *open.token, key, common ? *common : *open.record,
+                   site, open.client.account);
   if (auto* previous = std::exchange(open.group, &group);
       previous && previous != &group)
     groups_.leave(open.key, *previous);

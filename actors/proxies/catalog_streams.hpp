@@ -20,6 +20,7 @@ public:
     /// The client lacks service:write on the service.
     std::function<void(const catalog_subscription&, const std::string& service)>
         audit;
+    plan_groups::charge_opener open_charge;
   };
 
   catalog_streams(const catalog_proxies_parts& parts, token_pool& tokens,

@@ -1,7 +1,9 @@
 #include "actors/proxies/feeds.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/sender.hpp"
 #include "actors/messages/job_board.hpp"
+#include "actors/runtime/client_turns.hpp"
 #include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
@@ -39,6 +41,26 @@ feed make_feed(proxy_feeds_ptr self, const std::string& token,
   return {token, {question, log_failure}, self->state.next_number++};
 }
 
+// The answer exists as text and in decoded form.
+bool charge_feed(feed& source) {
+  constexpr std::size_t session_bytes = 8U << 10; // with its blocking query
+  constexpr std::size_t request_copies = 12;
+  const auto& answer = source.follows.newest();
+  return source.charge.update(
+      {source.client, session_bytes +
+                          (request_copies * (source.follows.question().size() +
+                                             source.token.size())) +
+                          (answer ? 2 * answer->body().size() : 0)});
+}
+
+void open_feed_charge(proxy_feeds_ptr self, feed& source, client_id client) {
+  source.client = client;
+  source.charge = {
+      client_memory(), memory_use::stream,
+      std::bind_front(sender_to(self), at::expire::value, source.number)};
+  charge_feed(source);
+}
+
 void query_feed_later(proxy_feeds_ptr self, feed& source, span delay) {
   source.timer = self->state.parts->time->remind(self, delay, at::tick::value,
                                                  source.number);
@@ -67,9 +89,9 @@ void end_check(proxy_feeds_ptr self, feed& check,
   auto question = check.follows.question();
   auto verdict = std::make_shared<const http::xds::answer>(
       response.status, response.is_ok() ? std::string() : response.body);
-  for (auto& [who, call] : check.readers)
-    self->send(who, at::report::value,
-               feed_news{call, question, verdict, true});
+  for (auto& [reader, client] : check.readers)
+    self->send(reader.first, at::report::value,
+               feed_news{reader.second, question, verdict, true});
   self->state.checks.erase({check.token, question});
 }
 
@@ -77,7 +99,7 @@ void begin_check(proxy_feeds_ptr self, const feed_wishes& wishes) {
   auto [found, is_new] = self->state.checks.try_emplace(
       {wishes.token, wishes.checked},
       make_feed(self, wishes.token, wishes.checked));
-  found->second.readers.insert({wishes.who, wishes.call});
+  found->second.readers.insert({{wishes.who, wishes.call}, wishes.client});
   if (is_new)
     query_feed(self, found->second, end_check);
 }
@@ -106,8 +128,13 @@ void on_feed_response(proxy_feeds_ptr self, feed& source,
     return query_feed_later(self, source, http::xds::retry_step);
   }
   auto next = source.follows.take(response);
+  if (next.news) {
+    charge_feed(source);
+    for (auto& [reader, client] : source.readers)
+      source.newcomers.insert(source.newcomers.end(), reader);
+  }
   if (auto& newest = source.follows.newest()) {
-    for (auto& [who, call] : next.news ? source.readers : source.newcomers)
+    for (auto& [who, call] : source.newcomers)
       self->send(who, at::report::value,
                  feed_news{call, source.follows.question(), newest});
     source.newcomers.clear();
@@ -117,48 +144,121 @@ void on_feed_response(proxy_feeds_ptr self, feed& source,
   query_feed_later(self, source, next.pause);
 }
 
-void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
-  if (!given.checked.empty())
-    begin_check(self, given);
-  auto& feeds = self->state.feeds;
-  proxy_feeds_state::reader who{given.who, given.call};
-  for (auto& question : given.begun) {
-    auto& one = feeds
-                    .try_emplace({given.token, question},
-                                 make_feed(self, given.token, question))
-                    .first->second;
-    self->state.by_number[one.number] = &one;
-    one.readers.insert(who);
-    if (auto& known = one.follows.newest();
-        known && self->state.parts->tokens) {
-      self->send(given.who, at::report::value,
-                 feed_news{given.call, question, known});
-      continue;
-    }
-    one.newcomers.insert(who);
-    // More attempts would use up `failures_borne` within moments.
-    if (self->state.parts->tokens && one.readers.size() > 1)
-      continue;
-    if (one.api.is_pending() && !one.follows.waits())
-      continue;
-    // The token may have lost its rights since the last answer.
-    one.follows.begin_anew();
-    query_feed(self, one, on_feed_response);
+feed* find_feed(proxy_feeds_ptr self, std::uint64_t number) {
+  auto found = self->state.by_number.find(number);
+  return found == self->state.by_number.end() ? nullptr : found->second;
+}
+
+void start_feed(proxy_feeds_ptr self, feed& source) {
+  source.is_starting = false;
+  if (source.charge.is_evicted() ||
+      (source.api.is_pending() && !source.follows.waits()))
+    return;
+  // The token may have lost its rights since the last answer.
+  source.follows.begin_anew();
+  query_feed(self, source, on_feed_response);
+}
+
+// Thousands of queries at once would delay all other clients of the loop.
+void start_feeds_in_turn(proxy_feeds_ptr self, client_id client) {
+  io::await_turn(self, client, [=] {
+    constexpr int feeds_per_turn = 8;
+    auto& numbers = self->state.starting.at(client);
+    for (int i = 0; i < feeds_per_turn && !numbers.empty(); numbers.pop_front())
+      if (auto* source = find_feed(self, numbers.front())) {
+        start_feed(self, *source);
+        ++i;
+      }
+    if (numbers.empty())
+      self->state.starting.erase(client);
+    else
+      start_feeds_in_turn(self, client);
+  });
+}
+
+void start_feed_soon(proxy_feeds_ptr self, feed& source, client_id client) {
+  if (std::exchange(source.is_starting, true))
+    return;
+  auto [queue, is_new] = self->state.starting.try_emplace(client);
+  queue->second.push_back(source.number);
+  if (is_new)
+    start_feeds_in_turn(self, client);
+}
+
+// Another reader takes over the charge of a client that has left or lost.
+void pass_feed_on(proxy_feeds_ptr self, feed& source, client_id client) {
+  const bool was_evicted = source.charge.is_evicted();
+  open_feed_charge(self, source, client);
+  if (was_evicted)
+    start_feed_soon(self, source, client);
+}
+
+void on_feed_evicted(proxy_feeds_ptr self, std::uint64_t number) {
+  auto* source = find_feed(self, number);
+  if (!source || !source->charge.is_evicted())
+    return;
+  for (auto& [reader, client] : source->readers)
+    if (client == source->client)
+      self->send(reader.first, at::report::value,
+                 feed_news{.call = reader.second, .is_evicted = true});
+}
+
+void add_feed_reader(proxy_feeds_ptr self, const feed_wishes& wishes,
+                     const std::string& question) {
+  auto& state = self->state;
+  auto [found, is_new] = state.feeds.try_emplace(
+      {wishes.token, question}, make_feed(self, wishes.token, question));
+  auto& source = found->second;
+  source.readers[{wishes.who, wishes.call}] = wishes.client;
+  if (is_new) {
+    state.by_number[source.number] = &source;
+    open_feed_charge(self, source, wishes.client);
   }
-  for (auto& question : given.ended) {
-    auto found = feeds.find({given.token, question});
-    PRAETOR_ASSERT(found != feeds.end());
-    found->second.readers.erase(who);
-    found->second.newcomers.erase(who);
-    if (found->second.readers.empty()) {
-      self->state.parts->time->cancel(found->second.timer);
-      self->state.by_number.erase(found->second.number);
-      feeds.erase(found);
-    }
+  if (auto& known = source.follows.newest(); known && state.parts->tokens)
+    return self->send(wishes.who, at::report::value,
+                      feed_news{wishes.call, question, known});
+  source.newcomers.insert({wishes.who, wishes.call});
+  // More attempts would use up `failures_borne` within moments.
+  if (is_new || !state.parts->tokens)
+    start_feed_soon(self, source, wishes.client);
+}
+
+void remove_feed_reader(proxy_feeds_ptr self, const feed_wishes& wishes,
+                        const std::string& question) {
+  auto& state = self->state;
+  auto found = state.feeds.find({wishes.token, question});
+  PRAETOR_ASSERT(found != state.feeds.end());
+  auto& source = found->second;
+  auto left = source.readers.extract({wishes.who, wishes.call});
+  source.newcomers.erase({wishes.who, wishes.call});
+  if (source.readers.empty()) {
+    state.parts->time->cancel(source.timer);
+    state.by_number.erase(source.number);
+    state.feeds.erase(found);
+  } else if (auto heir = source.readers.begin()->second;
+             left && left.mapped() == source.client &&
+             (heir != source.client || source.charge.is_evicted())) {
+    pass_feed_on(self, source, heir);
   }
 }
 
+void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
+  if (!given.checked.empty())
+    begin_check(self, given);
+  for (auto& question : given.begun)
+    add_feed_reader(self, given, question);
+  for (auto& question : given.ended)
+    remove_feed_reader(self, given, question);
+}
+
 } // namespace
+
+memory_charge::evictor evictor_for(caf::scheduled_actor* reader,
+                                   std::int32_t call) {
+  return [send = sender_to(reader->address()), call] {
+    send(at::report::value, feed_news{.call = call, .is_evicted = true});
+  };
+}
 
 proxy_feeds_actor::behavior_type
 proxy_feeds(proxy_feeds_ptr self,
@@ -167,11 +267,11 @@ proxy_feeds(proxy_feeds_ptr self,
   return {
       [=](at::watch, const feed_wishes& given) { on_wishes(self, given); },
       [=](at::tick, std::uint64_t number) {
-        auto found = self->state.by_number.find(number);
-        if (found != self->state.by_number.end() &&
-            !found->second->api.is_pending())
-          query_feed(self, *found->second, on_feed_response);
+        auto* source = find_feed(self, number);
+        if (source && !source->api.is_pending())
+          query_feed(self, *source, on_feed_response);
       },
+      [=](at::expire, std::uint64_t number) { on_feed_evicted(self, number); },
   };
 }
 

@@ -4,6 +4,7 @@
 // with the same token or scope share a question, its blocking query and its
 // answers.
 
+#include "actors/base/client_memory.hpp"
 #include "actors/proxies/log_quota.hpp"
 #include "actors/proxies/token_pool.hpp"
 #include "actors/runtime/loop.hpp"
@@ -23,10 +24,16 @@ struct feed_news {
   std::string question;
   http::xds::answer_ptr answer;
   bool is_check = false; // it answers `feed_wishes::checked`
+  /// Instead of an answer: the reader's client holds too much memory.
+  bool is_evicted = false;
 };
 
 using feed_reader_actor =
     caf::typed_actor<caf::reacts_to<at::report, feed_news>>;
+
+/// The evictor for the charge of a reader's stream or group.
+memory_charge::evictor evictor_for(caf::scheduled_actor* reader,
+                                   std::int32_t call);
 
 /// The questions of one stream that begin and end. Local.
 struct feed_wishes {
@@ -38,12 +45,15 @@ struct feed_wishes {
   /// Is asked once, without waiting for a change, to see whether the token
   /// still permits it; empty: none.
   std::string checked = {};
+  client_id client{};
 };
 
 using proxy_feeds_actor =
     caf::typed_actor<caf::reacts_to<at::watch, feed_wishes>,
                      /// Ask the question of that number again.
-                     caf::reacts_to<at::tick, std::uint64_t>>;
+                     caf::reacts_to<at::tick, std::uint64_t>,
+                     /// The charge of that question was evicted.
+                     caf::reacts_to<at::expire, std::uint64_t>>;
 
 struct proxy_feeds_parts {
   clock* time = nullptr;
@@ -65,15 +75,20 @@ struct proxy_feeds_state {
     std::uint64_t number = 0; // for its timer
     own_api api{proxy_answer_bytes_max};
     timer_id timer = {};
-    std::set<reader> readers = {};
+    std::map<reader, client_id> readers = {};
     std::set<reader> newcomers = {}; // of these, who has no answer yet
     scoped_token_ptr borrowed = {};  // for the pending query
+    bool is_starting = false;
+    memory_charge charge = {};
+    client_id client{}; // of one of the readers
   };
 
   std::shared_ptr<const proxy_feeds_parts> parts;
   std::map<std::pair<std::string, std::string>, feed> feeds;  // token, question
   std::map<std::pair<std::string, std::string>, feed> checks; // until answered
   std::map<std::uint64_t, feed*> by_number;
+  /// The feeds that wait for their first query, by number.
+  std::map<client_id, std::deque<std::uint64_t>> starting;
   std::uint64_t next_number = 1;
 };
 

@@ -1,5 +1,6 @@
 #include "actors/proxies/plan_groups.hpp"
 
+#include "actors/runtime/client_turns.hpp"
 #include "http/xds/endpoint_update.hpp"
 #include "http/xds/sharing.hpp"
 
@@ -31,12 +32,26 @@ void replace_plan(plan_group& group, http::xds::configuration next) {
   group.plan = std::make_shared<const shared_plan>(std::move(next));
 }
 
+void charge_group(plan_group& group) {
+  const auto& proxy = *group.registration.instance.proxy;
+  auto bytes =
+      sizeof group + group.known.held_bytes() +
+      (group.registration.upstreams.size() * sizeof(model::upstream)) +
+      (2 * (proxy.upstreams_json.text.size() + proxy.config_json.size()));
+  if (group.plan)
+    bytes += planned_bytes(group.plan->content.resources,
+                           group.plan->content.sources);
+  io::bill_message(group.client);
+  group.charge.update({group.client, bytes});
+}
+
 } // namespace
 
 plan_group& plan_groups::join(stream_key member, const scoped_token& token,
                               const std::string& proxy_key,
                               const model::service& proxy,
-                              const http::xds::proxy_site& site) {
+                              const http::xds::proxy_site& site,
+                              client_id client) {
   auto key = token.scope + site.envoy_version + "/" + proxy_key;
   auto found = by_key_.find(key);
   if (found == by_key_.end()) {
@@ -49,6 +64,10 @@ plan_group& plan_groups::join(stream_key member, const scoped_token& token,
                                     http::xds::proxy_registration(proxy), site})
                 .first;
     by_id_[id] = &found->second;
+    found->second.client = client;
+    if (open_charge_)
+      found->second.charge = open_charge_(id);
+    charge_group(found->second);
     enqueue(found->second);
   }
   found->second.members.insert(member);
@@ -71,7 +90,7 @@ void plan_groups::follow(const plan_group& group,
     const bool is_common =
         group.reads_catalog &&
         http::xds::is_common_query(query, group.site.datacenter);
-    subscribe_(group.id, is_common ? catalog_readers : group.scope, query,
+    subscribe_(group, is_common ? catalog_readers : group.scope, query,
                follows);
   }
 }
@@ -79,21 +98,28 @@ void plan_groups::follow(const plan_group& group,
 void plan_groups::enqueue(plan_group& group) {
   group.is_current = false;
   if (!std::exchange(group.is_queued, true))
-    queue_.push_back(group.id);
+    queue_.push_back(group.client, group.id);
 }
 
 plan_group* plan_groups::learn(const feed_news& news) {
   auto found = by_id_.find(news.call);
-  if (found == by_id_.end() ||
-      !found->second->known.learn(news.question, news.answer))
+  if (found == by_id_.end())
     return nullptr;
   auto& group = *found->second;
+  if (news.is_evicted) {
+    group.refusal =
+        std::make_shared<const http::xds::answer>(429, client_memory_text);
+    return &group;
+  }
+  if (!group.known.learn(news.question, news.answer))
+    return nullptr;
   if (group.is_current && group.known.affects_only_endpoints(news.question)) {
     auto next = group.plan->content;
     if (auto updated = with_updated_endpoints(next.resources, next.sources,
                                               news.question, *news.answer)) {
       next.resources = *updated;
       replace_plan(group, std::move(next));
+      charge_group(group);
       return &group;
     }
   }
@@ -102,9 +128,8 @@ plan_group* plan_groups::learn(const feed_news& news) {
 }
 
 plan_group* plan_groups::plan_next() {
-  auto found = by_id_.find(queue_.front());
-  queue_.pop_front();
-  if (found == by_id_.end())
+  auto found = by_id_.find(queue_.pop());
+  if (found == by_id_.end() || found->second->charge.is_evicted())
     return nullptr;
   auto& group = *found->second;
   group.is_queued = false;
@@ -119,6 +144,7 @@ plan_group* plan_groups::plan_next() {
         std::make_shared<const http::xds::answer>(400, planned.failure().text);
   if (planned && round.is_complete)
     replace_plan(group, *std::move(planned));
+  charge_group(group);
   return &group;
 }
 

@@ -103,6 +103,7 @@ void proxy_service::start(caf::actor_system& system,
           io::spawn_on(system, one.on, grpc_api,
                        std::make_shared<const grpc_api_parts>(
                            grpc_api_parts{one.services, open_api, dns}));
+    made->services = one.services;
     made->board = board_;
     made->jobs = &one.services->readers->source().jobs;
     made->metrics = one.services->metrics();
@@ -165,7 +166,8 @@ void proxy_service::begin(std::size_t where, int socket,
       std::make_shared<std::unique_ptr<io::byte_stream>>(io::make_stream(
           on, socket, peer, counts_,
           caf::actor_cast<http_session_actor>(session),
-          ssl ? std::make_unique<io::tls_pipe>(std::move(ssl)) : nullptr));
+          ssl ? std::make_unique<io::tls_pipe>(std::move(ssl)) : nullptr,
+          memory_use::stream));
   caf::anon_send(session, at::adopt::value, stream_handover{stream});
   auto& sessions = sessions_[where];
   // Ended sessions are removed before the list would grow.

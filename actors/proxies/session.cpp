@@ -1,8 +1,8 @@
 #include "actors/proxies/session.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/runtime/client_turns.hpp"
 #include "http/xds/endpoint_update.hpp"
-#include "http/xds/sharing.hpp"
 
 #include <algorithm>
 
@@ -16,6 +16,8 @@ namespace xds = http::xds;
 constexpr std::string_view service_path =
     "/envoy.service.discovery.v3.AggregatedDiscoveryService/";
 
+constexpr int events_per_message = 4; // a unary call has three
+
 void flush(proxy_session_ptr self) {
   auto& state = self->state;
   auto bytes = state.connection->take_output();
@@ -26,8 +28,9 @@ void flush(proxy_session_ptr self) {
     one[0].head = std::move(bytes);
     state.stream->write(std::move(one));
   }
-  state.stream->set_reading(state.stream->queued_bytes() <
-                            proxy_unread_bytes_max);
+  state.stream->set_reading(state.input.empty() &&
+                            state.stream->queued_bytes() <
+                                proxy_unread_bytes_max);
 }
 
 bool may_warn(proxy_session_ptr self) {
@@ -43,29 +46,18 @@ void await_silence(proxy_session_ptr self) {
         state.parts->time->remind(self, proxy_silence_max, at::expire::value);
 }
 
-// Books what the connection holds while no token is accepted on it. Returns
-// whether that is within the limits.
-bool charge_stranger(proxy_session_ptr self) {
-  auto& state = self->state;
-  auto held = state.connection->arriving() + state.api.held_bytes();
-  bool is_admitted = false;
-  for (auto& [call, stream] : state.calls) {
-    held += stream.named_bytes;
-    is_admitted = is_admitted || stream.is_admitted || !stream.proof.empty();
-  }
-  auto charge = is_admitted ? 0 : held - std::min(held, stranger_bytes_each);
-  auto& total = state.parts->strangers->bytes;
-  total = total - std::exchange(state.charged_bytes, charge) + charge;
-  return charge == 0 || total <= stranger_bytes_shared;
-}
-
 void wish(proxy_session_ptr self, std::int32_t call,
           std::vector<std::string> begun, std::vector<std::string> ended) {
+  const auto& stream = self->state.calls.at(call);
   if (!begun.empty() || !ended.empty())
     self->send(self->state.parts->feeds, at::watch::value,
-               feed_wishes{caf::actor_cast<feed_reader_actor>(self), call,
-                           self->state.calls.at(call).token, std::move(begun),
-                           std::move(ended)});
+               feed_wishes{caf::actor_cast<feed_reader_actor>(self),
+                           call,
+                           stream.token,
+                           std::move(begun),
+                           std::move(ended),
+                           {},
+                           client_of_stream(self->state, stream)});
 }
 
 void forget(proxy_session_ptr self, std::int32_t call,
@@ -82,7 +74,8 @@ void close(proxy_session_ptr self) {
   auto& state = self->state;
   state.parts->time->cancel(state.silence);
   state.parts->time->cancel(state.next_check);
-  state.parts->strangers->bytes -= std::exchange(state.charged_bytes, 0);
+  state.stranger_lease = nullptr;
+  state.input.clear();
   for (auto& [call, one] : state.calls)
     forget(self, call, one);
   state.calls.clear();
@@ -91,6 +84,18 @@ void close(proxy_session_ptr self) {
     state.stream->close();
   state.stream = nullptr;
   self->quit();
+}
+
+// Ends the handling of each message.
+void settle(proxy_session_ptr self) {
+  flush(self);
+  if (!self->state.stream || charge_connection(self->state))
+    return;
+  if (may_warn(self))
+    log::warn("agent.envoy: closed a connection: from={} error=\"unauthorized "
+              "requests exceed the buffer limit of {} bytes\"",
+              self->state.stream->peer_address(), stranger_bytes_shared);
+  close(self);
 }
 
 void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
@@ -194,11 +199,14 @@ void update_board(proxy_session_ptr self, proxy_stream& stream) {
 // `is_authorized`: the token has just been checked.
 void send_news(proxy_session_ptr self, std::int32_t call, proxy_stream& to,
                bool is_authorized = false) {
+  std::vector<std::string> responses;
   if (is_authorized || !needs_checks(self, to))
-    for (auto& response : to.told.take_output())
-      self->state.connection->send(call, response);
+    responses = to.told.take_output();
   else if (to.told.has_output())
     check_token(self, call, to);
+  if (update_charge(to, client_of_stream(self->state, to)))
+    for (auto& response : responses)
+      self->state.connection->send(call, response);
   update_board(self, to);
 }
 
@@ -210,12 +218,6 @@ void on_checked(proxy_session_ptr self, std::int32_t call, proxy_stream& stream,
     end_call(self, call, verdict);
   else if (verdict.status() == 200)
     send_news(self, call, stream, true);
-}
-
-void set_fault(proxy_stream& stream, const std::string& fault) {
-  if (std::exchange(stream.fault, fault) != fault && !fault.empty())
-    log::error("agent.envoy: Failed to apply a setting: proxy={} error=\"{}\"",
-               stream.client, fault);
 }
 
 // Only a proxy that is registered here, with a token that may speak for its
@@ -230,6 +232,7 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
                   : configure_client(all, one.told.names(xds::kind::listener));
   auto round = one.known.conclude();
   wish(self, call, std::move(round.begun), std::move(round.ended));
+  update_charge(one, client_of_stream(self->state, one));
   if (round.refusal)
     return end_call(self, call, *round.refusal);
   if (!made && made.failure().code == errc::bad_input)
@@ -247,8 +250,31 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
   one.sources = std::move(made->sources);
   one.offered =
       std::make_shared<const xds::resource_set>(std::move(made->resources));
+  one.offered_bytes = planned_bytes(*one.offered, one.sources);
   one.told.offer(one.offered);
   send_news(self, call, one);
+}
+
+// One change can outdate thousands of large configurations. Further changes
+// before the client's turn are merged.
+void plan_in_turn(proxy_session_ptr self, std::int32_t call,
+                  proxy_stream& stream) {
+  stream.sources.clear();
+  if (std::exchange(stream.awaits_turn, true))
+    return;
+  io::await_turn(self, client_of_stream(self->state, stream), [=] {
+    auto found = self->state.calls.find(call);
+    if (found == self->state.calls.end() || found->second.charge.is_evicted())
+      return;
+    found->second.awaits_turn = false;
+    if (found->second.is_in_catalog) {
+      take_catalog_plan(found->second);
+      send_news(self, call, found->second);
+    } else {
+      plan(self, call, found->second);
+    }
+    settle(self);
+  });
 }
 
 void apply_news(proxy_session_ptr self, proxy_stream& stream,
@@ -259,8 +285,9 @@ void apply_news(proxy_session_ptr self, proxy_stream& stream,
                                    news.question, *news.answer)
           : nullptr;
   if (!updated)
-    return plan(self, news.call, stream);
+    return plan_in_turn(self, news.call, stream);
   stream.offered = std::move(updated);
+  stream.offered_bytes = planned_bytes(*stream.offered, stream.sources);
   stream.told.offer(stream.offered);
   send_news(self, news.call, stream);
 }
@@ -269,13 +296,17 @@ void on_feed(proxy_session_ptr self, const feed_news& news) {
   auto found = self->state.calls.find(news.call);
   if (found == self->state.calls.end())
     return;
-  if (news.is_check) {
+  if (news.answer && news.answer->status() == 200)
+    found->second.has_valid_token = true;
+  if (news.is_evicted) {
+    end_call(self, news.call, grpc_code::resource_exhausted,
+             client_memory_text);
+  } else if (news.is_check) {
     on_checked(self, news.call, found->second, *news.answer);
   } else if (found->second.known.learn(news.question, news.answer)) {
     apply_news(self, found->second, news);
   }
-  charge_stranger(self); // it can only have become less
-  flush(self);
+  settle(self);
 }
 
 void on_catalog_update(proxy_session_ptr self, const catalog_update& update) {
@@ -284,22 +315,14 @@ void on_catalog_update(proxy_session_ptr self, const catalog_update& update) {
     return;
   auto& stream = found->second;
   if (!update.plan && update.code == grpc_code::ok) {
-    stream.is_admitted = true;
+    stream.is_admitted = stream.has_valid_token = true;
   } else if (!update.plan) {
     end_call(self, update.call, update.code, update.cause);
   } else if (!update.plan->is_replaced) {
-    auto& planned = update.plan->content;
-    stream.proof = planned.proof;
-    set_fault(stream, planned.fault);
-    if (update.address.empty())
-      stream.told.offer({update.plan, &planned.resources});
-    else
-      stream.told.offer(std::make_shared<const xds::resource_set>(
-          with_address(planned, update.address)));
-    send_news(self, update.call, stream);
+    stream.update = update;
+    plan_in_turn(self, update.call, stream);
   }
-  charge_stranger(self); // it can only have become less
-  flush(self);
+  settle(self);
 }
 
 // -- what the proxy says ------------------------------------------------------
@@ -315,17 +338,12 @@ void on_opened(proxy_session_ptr self, const grpc_connection::event& given) {
                                     "unknown method " + given.bytes);
   auto spoken = is_delta ? xds::dialect::delta : xds::dialect::world;
   auto& made = state.calls.try_emplace(given.call, spoken).first->second;
+  made.charge = {client_memory(), memory_use::stream,
+                 evictor_for(self, given.call)};
   made.opened_at = state.parts->metrics.now();
   auto token = given.metadata.find("x-consul-token");
   if (token != given.metadata.end())
     made.token = token->second;
-}
-
-void report(const proxy_stream& from, const xds::request& said) {
-  if (said.refusal && !from.proof.empty())
-    log::error("agent.envoy: proxy rejected its configuration: proxy={} "
-               "type={} error=\"{}\"",
-               from.client, said.type, *said.refusal);
 }
 
 // On a server, the name of another node selects a proxy in the catalog.
@@ -336,10 +354,11 @@ void subscribe_to_catalog(proxy_session_ptr self, std::int32_t call,
       equals_ignoring_case(node, parts.node_name))
     return;
   self->send(parts.catalog, at::watch::value,
-             catalog_subscription{caf::actor_cast<catalog_reader_actor>(self),
-                                  call, stream.token, node, stream.client,
-                                  stream.envoy_version,
-                                  self->state.stream->peer_address()});
+             catalog_subscription{
+                 caf::actor_cast<catalog_reader_actor>(self), call,
+                 stream.token, node, stream.client, stream.envoy_version,
+                 self->state.stream->peer_address(),
+                 client_with_token(self->state, stream.token)});
   stream.is_in_catalog = true;
   stream.client = node + "/" + stream.client;
 }
@@ -359,7 +378,7 @@ void on_request(proxy_session_ptr self, const grpc_connection::event& given) {
   from.told.take(*said);
   if (from.proof.empty())
     from.named_bytes += named_bytes_of(*said);
-  report(from, *said);
+  log_rejection(from, *said);
   bool is_first = !from.has_begun;
   if (is_first)
     if (auto ok = begin_stream(from, *said); !ok)
@@ -372,6 +391,25 @@ void on_request(proxy_session_ptr self, const grpc_connection::event& given) {
     plan(self, given.call, from);
   else
     send_news(self, given.call, from);
+}
+
+// A few bytes can request a whole plan, and one read has thousands of requests.
+void take_input(proxy_session_ptr self, int count) {
+  auto& state = self->state;
+  for (; count > 0 && !state.input.empty(); --count, state.input.pop_front()) {
+    auto& event = state.input.front();
+    if (state.api.take(event))
+      continue;
+    if (event.what == grpc_connection::event::kind::opened)
+      on_opened(self, event);
+    else if (event.what == grpc_connection::event::kind::message)
+      on_request(self, event);
+    else
+      end_call(self, event.call, grpc_code::ok, "");
+  }
+  if (!state.input.empty())
+    io::await_turn(self, state.client, [=] { take_input(self, 1); });
+  settle(self);
 }
 
 void on_bytes(proxy_session_ptr self, const received_bytes& given) {
@@ -387,24 +425,10 @@ void on_bytes(proxy_session_ptr self, const received_bytes& given) {
     flush(self);
     return close(self);
   }
-  for (auto& one : *said) {
-    if (state.api.take(one))
-      continue;
-    if (one.what == grpc_connection::event::kind::opened)
-      on_opened(self, one);
-    else if (one.what == grpc_connection::event::kind::message)
-      on_request(self, one);
-    else
-      end_call(self, one.call, grpc_code::ok, "");
-  }
-  flush(self);
-  if (charge_stranger(self))
-    return;
-  if (may_warn(self))
-    log::warn("agent.envoy: closed a connection: from={} error=\"unauthorized "
-              "requests exceed the buffer limit of {} bytes\"",
-              state.stream->peer_address(), stranger_bytes_shared);
-  close(self);
+  const bool awaits_turn = !state.input.empty();
+  std::ranges::move(*said, std::back_inserter(state.input));
+  if (!awaits_turn)
+    take_input(self, io::is_contended() ? 0 : events_per_message);
 }
 
 void adopt(proxy_session_ptr self, const stream_handover& given) {
@@ -413,8 +437,9 @@ void adopt(proxy_session_ptr self, const stream_handover& given) {
   state.connection = std::make_unique<grpc_connection>();
   state.api = public_calls(self, state.parts->api, *state.connection,
                            state.stream->peer_address());
+  state.client = client_with_token(state, {});
   await_silence(self);
-  flush(self);
+  settle(self);
 }
 
 void on_shutdown(proxy_session_ptr self) {
@@ -439,8 +464,7 @@ void on_silence(proxy_session_ptr self) {
 
 void on_api_output(proxy_session_ptr self, const grpc_output& output) {
   self->state.api.deliver(output);
-  charge_stranger(self); // it can only have become less
-  flush(self);
+  settle(self);
 }
 
 } // namespace
@@ -452,7 +476,7 @@ proxy_session(proxy_session_ptr self,
   return {
       [=](at::adopt, const stream_handover& given) { adopt(self, given); },
       [=](at::received, const received_bytes& given) { on_bytes(self, given); },
-      [=](at::written) { flush(self); },
+      [=](at::written) { settle(self); },
       [=](at::closed) { close(self); },
       [=](at::report, const feed_news& news) { on_feed(self, news); },
       [=](at::report, const grpc_output& out) { on_api_output(self, out); },

@@ -13,6 +13,7 @@
 #include "actors/proxies/stream.hpp"
 #include "actors/serving/http/http_session.hpp"
 #include "http/grpc_connection.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 
 namespace praetor::actors {
 
@@ -44,7 +45,7 @@ using proxy_session_actor =
 
 /// What clients that are not authorized cost one loop.
 struct stranger_costs {
-  std::size_t bytes = 0; // of `stranger_bytes_shared`
+  fair_quota bytes{stranger_bytes_shared};
   log_quota warnings;
 };
 
@@ -61,6 +62,7 @@ struct proxy_session_parts {
   grpc_api_actor api;            // of the same loop; null in tests
   catalog_proxies_actor catalog; // null on client agents
   std::string node_name;
+  const serving_parts* services = nullptr; // of the same loop; null in tests
 };
 
 struct proxy_session_state {
@@ -76,7 +78,10 @@ struct proxy_session_state {
   bool awaits_silence = false;
   timer_id next_check;
   bool awaits_check = false;
-  std::size_t charged_bytes = 0; // its part of `stranger_costs::bytes`
+  quota_lease stranger_lease; // of `stranger_costs::bytes`
+  client_id client{};         // its address, until a token is accepted
+  /// Events that wait for the client's turn. Reading pauses meanwhile.
+  std::list<http::grpc_connection::event> input;
 };
 
 using proxy_session_ptr =
@@ -85,6 +90,19 @@ using proxy_session_ptr =
 proxy_session_actor::behavior_type
 proxy_session(proxy_session_ptr self,
               std::shared_ptr<const proxy_session_parts> parts);
+
+// -- session_memory.cpp -------------------------------------------------------
+
+/// The client that has this token, or the address if ACLs do not verify it.
+client_id client_with_token(const proxy_session_state& session,
+                            const std::string& token);
+client_id client_of_stream(const proxy_session_state& session,
+                           const proxy_stream& stream);
+
+/// Charges the current message, and what the connection holds besides its xDS
+/// streams. Returns false if that is too much for a connection on which no
+/// token is accepted.
+bool charge_connection(proxy_session_state& session);
 
 } // namespace praetor::actors
 

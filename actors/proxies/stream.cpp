@@ -1,6 +1,7 @@
 #include "actors/proxies/stream.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "http/xds/sharing.hpp"
 #include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
@@ -16,6 +17,19 @@ constexpr job_kind xds_stream_job{
     .expiry = std::chrono::seconds(45)};
 
 } // namespace
+
+void set_fault(proxy_stream& stream, const std::string& fault) {
+  if (std::exchange(stream.fault, fault) != fault && !fault.empty())
+    log::error("agent.envoy: Failed to apply a setting: proxy={} error=\"{}\"",
+               stream.client, fault);
+}
+
+void log_rejection(const proxy_stream& from, const http::xds::request& said) {
+  if (said.refusal && !from.proof.empty())
+    log::error("agent.envoy: proxy rejected its configuration: proxy={} "
+               "type={} error=\"{}\"",
+               from.client, said.type, *said.refusal);
+}
 
 void report_configured_stream(job_board* jobs, const proxy_stream& stream) {
   if (jobs && stream.is_proxy && stream.proof.empty())
@@ -77,6 +91,26 @@ std::size_t named_bytes_of(const http::xds::request& request) {
   return sum;
 }
 
+void take_catalog_plan(proxy_stream& stream) {
+  auto update = std::exchange(stream.update, {});
+  auto& planned = update.plan->content;
+  stream.proof = planned.proof;
+  set_fault(stream, planned.fault);
+  stream.offered_bytes =
+      update.address.empty() ? 0 : http::xds::index_bytes(planned.resources);
+  if (update.address.empty())
+    stream.told.offer({update.plan, &planned.resources});
+  else
+    stream.told.offer(std::make_shared<const http::xds::resource_set>(
+        with_address(planned, update.address)));
+}
+
+bool update_charge(proxy_stream& stream, client_id client) {
+  return stream.charge.update(
+      {client, sizeof stream + stream.token.size() + stream.offered_bytes +
+                   stream.known.held_bytes() + stream.told.held_bytes()});
+}
+
 std::string excess_of(const proxy_stream& stream) {
   for (auto what : http::xds::all_kinds) {
     const bool are_services =
@@ -93,6 +127,8 @@ std::string excess_of(const proxy_stream& stream) {
 http::grpc_code refusal_code(const http::xds::answer& refusal) {
   if (refusal.status() == 404)
     return http::grpc_code::not_found;
+  if (refusal.status() == 429)
+    return http::grpc_code::resource_exhausted;
   if (refusal.status() != 403)
     return http::grpc_code::invalid_argument;
   return is_token_not_found(refusal.body())

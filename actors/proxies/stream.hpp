@@ -4,6 +4,7 @@
 
 #include "actors/messages/job_board.hpp"
 #include "actors/messages/proxy_board.hpp"
+#include "actors/proxies/catalog_proxies.hpp"
 #include "http/grpc_connection.hpp"
 #include "http/xds/configure.hpp"
 #include "http/xds/conversation.hpp"
@@ -38,16 +39,29 @@ struct proxy_stream {
   http::xds::conversation told;
   std::shared_ptr<const http::xds::resource_set> offered;
   http::xds::endpoint_sources sources; // empty while `offered` is outdated
+  std::size_t offered_bytes = 0;       // without what other streams share
+  memory_charge charge;
+  bool has_valid_token = false;
+  bool awaits_turn = false; // to plan, or to take `update`
+  catalog_update update;    // the latest plan, until its turn
 };
 
 /// Takes the client's identity from its first request.
 status begin_stream(proxy_stream& from, const http::xds::request& said);
 /// About the memory that the conversation needs to remember a request.
 std::size_t named_bytes_of(const http::xds::request& request);
+/// Offers the plan of `proxy_stream::update`.
+void take_catalog_plan(proxy_stream& stream);
+/// Returns false if the charge is evicted. The stream is closed soon after.
+bool update_charge(proxy_stream& stream, client_id client);
 /// Empty, or the limit that the stream's subscriptions exceed.
 std::string excess_of(const proxy_stream& stream);
 /// The status that corresponds to a response of the HTTP API.
 http::grpc_code refusal_code(const http::xds::answer& refusal);
+
+/// Logs the fault if it is new.
+void set_fault(proxy_stream& stream, const std::string& fault);
+void log_rejection(const proxy_stream& from, const http::xds::request& said);
 
 // For proxies that are registered with this agent. `jobs` may be null.
 void report_configured_stream(job_board* jobs, const proxy_stream& stream);

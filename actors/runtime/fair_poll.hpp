@@ -42,6 +42,8 @@ public:
   bool has_guests() const { return guests_ > 0; }
   /// Whether more sockets may be ready than one turn handles.
   bool is_saturated() const { return count_ == batch_.size(); }
+  /// Whether sockets were left over, or may have been, in the latest turn.
+  bool has_backlog() const { return next_ < count_ || is_saturated(); }
   /// Destroys the guest after this turn, because one of its functions may still
   /// be running.
   void retire(std::shared_ptr<guest> who);

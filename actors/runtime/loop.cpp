@@ -107,6 +107,7 @@ void loop::run() {
   thread_id_ = std::this_thread::get_id();
   pthread_setname_np(pthread_self(), loop_thread_name);
   own_spare_blocks.begin_keeping();
+  client_turns::current = &turns_of(*this).fair_work;
   on_wake(); // runs actors that were spawned here before the start
   uv_run(&uv_, UV_RUN_DEFAULT);
   own_spare_blocks.end_keeping();
@@ -198,6 +199,7 @@ caf::resumable::resume_result loop::run_actor(caf::resumable& actor,
   constexpr int messages_max = 16;
   for (int count = 1;; ++count) {
     auto how = actor.resume(this, 1);
+    turns_of(*this).fair_work.count_message();
     auto began = std::exchange(time, steady_now());
     if (charged_)
       std::exchange(charged_, nullptr)->add_busy(time - began);
@@ -238,7 +240,7 @@ instant loop::drain_from(instant time, span at_most) {
     turns.behind_since.reset();
   else if (!turns.behind_since)
     turns.behind_since = time;
-  if (!ready_.empty() || !turns.posted.empty())
+  if (!ready_.empty() || !turns.posted.empty() || turns.fair_work.has_queued())
     uv_async_send(&wake_);
   return time;
 }
@@ -329,6 +331,9 @@ void loop::on_turn() {
   }
   turn_began_ = now;
   idle_ = idle;
+  if (!ready_.empty()) // a callback has evicted a memory charge
+    uv_async_send(&wake_);
+  turns_of(*this).fair_work.run(*this, instant{std::chrono::nanoseconds(now)});
   if (polls_)
     poll_or_sleep(instant{std::chrono::nanoseconds(now)});
   if (now < loads_due_)

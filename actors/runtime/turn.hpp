@@ -5,6 +5,7 @@
 // until the current turn ends, so each kind of work has a part of the turn, and
 // what is left waits for the next one.
 
+#include "actors/runtime/client_turns.hpp"
 #include "actors/runtime/fair_poll.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/runtime/poll_window.hpp"
@@ -40,6 +41,7 @@ struct turn_state {
   /// Since when actors have had more messages than a turn has time for.
   std::optional<instant> behind_since;
   std::deque<std::function<void()>> posted; // functions from other threads
+  client_turns fair_work;
   poll_window polling;
   bool has_worked = false; // in the current turn
 };

@@ -33,6 +33,9 @@ constexpr int groups_per_message = 64;
 // After so many updates for which nobody waited, no more are asked for.
 constexpr int idle_updates_max = 16;
 
+// A completed query is charged to no client, so only a short one is remembered.
+constexpr std::size_t remembered_query_bytes_max = 4096;
+
 void link(blocking_queries_state& state, group* one) {
   state.everybody.insert(one);
   auto& interest = one->interest;
@@ -114,8 +117,9 @@ watcher take(blocking_queries_state& state, group* from, std::uint64_t ticket,
   --state.readers->source().blocked_queries;
   if (state.gone.size() == watchers_listed_max)
     state.gone.pop_front();
-  state.gone.push_back({std::move(one.client), from->asked,
-                        std::max(one.seen, told), state.time->now()});
+  if (from->asked->cache_key.size() <= remembered_query_bytes_max)
+    state.gone.push_back({std::move(one.client), from->asked,
+                          std::max(one.seen, told), state.time->now()});
   drop_if_empty(state, from);
   return one;
 }

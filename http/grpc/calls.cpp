@@ -243,10 +243,9 @@ translate_call(std::string_view path,
   translated_call call{
       .what = row->what, .method = row->method, .target = row->target};
   for (const auto& [name, value] : metadata) {
-    if (name == "x-consul-token" && call.what != rpc::login)
-      call.token = value;
-    else if (name == "x-consul-namespace" || name == "x-consul-partition" ||
-             name == "user-agent" || name == "traceparent")
+    if (name == "x-consul-token")
+      call.token = call.what == rpc::login ? "" : value;
+    else if (std::ranges::count(grpc_metadata_names, name) > 0)
       call.headers.push_back({name, value});
   }
   if (auto decoded = row->decode(fields, call); !decoded)

@@ -21,6 +21,13 @@ struct endpoint_source {
 };
 using endpoint_sources = std::map<std::string, endpoint_source>; // by cluster
 
+/// The memory of a plan.
+inline std::size_t planned_bytes(const resource_set& planned,
+                                 const endpoint_sources& sources) {
+  return index_bytes(planned) + message_bytes(planned) +
+         (sources.size() * 2 * map_entry_bytes);
+}
+
 struct configuration {
   resource_set resources;
   /// The first setting that could not be used, and why; a security setting

@@ -330,6 +330,23 @@ std::set<std::string> conversation::closed() const {
   return names;
 }
 
+std::size_t conversation::held_bytes() const {
+  auto sum = index_bytes(leaving_) + message_bytes(leaving_);
+  for (auto& of_kind : all_) {
+    sum += of_kind.refusal.size();
+    for (auto* names : {&of_kind.names, &of_kind.owed, &of_kind.removed})
+      for (auto& name : *names)
+        sum += map_entry_bytes + name.size();
+    for (auto* known :
+         {&of_kind.has, &of_kind.accepted, &of_kind.sent, &of_kind.suspects})
+      for (auto& [name, version] : *known)
+        sum += map_entry_bytes + name.size() + version.size();
+    for (auto& [name, rejected] : of_kind.rejected)
+      sum += (2 * (map_entry_bytes + name.size())) + rejected.reason.size();
+  }
+  return sum;
+}
+
 bool conversation::is_up_to_date() const {
   return offered_ && std::all_of(all_kinds.begin(), all_kinds.end(),
                                  [&](kind one) { return is_settled(one); });

@@ -36,6 +36,8 @@ public:
   const std::string& refusal(kind what) const;
   /// The listeners and routes that are closed after a rejection.
   std::set<std::string> closed() const;
+  /// Its memory, without the offered resources.
+  std::size_t held_bytes() const;
 
 private:
   using versions = std::map<std::string, std::string>; // by name

@@ -3,6 +3,7 @@
 #include "http/intention_policy.hpp"
 #include "http/route_policy.hpp"
 #include "http/uri.hpp"
+#include "http/xds/requests.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -67,13 +68,12 @@ std::string default_intention_policy(const api_response& intentions) {
 
 bool inquiry::learn(const std::string& question, answer_ptr now) {
   // With few pending answers, an early plan starts dependent queries sooner.
-  constexpr int pending_max = 16;
+  constexpr std::size_t pending_max = 16;
   auto found = all_.find(question);
   if (found == all_.end())
     return false;
   bool is_first = !std::exchange(found->second.known, std::move(now));
-  auto is_pending = [](auto& item) { return !item.second.known; };
-  return !is_first || std::ranges::count_if(all_, is_pending) <= pending_max;
+  return !is_first || --pending_ <= pending_max;
 }
 
 void inquiry::mark_endpoints_only(const std::string& question) {
@@ -93,8 +93,10 @@ const answer& inquiry::ask(const std::string& question, need how) {
   if (!std::exchange(found->second.is_asked, true))
     found->second.other_uses = 0;
   ++found->second.other_uses;
-  if (is_new)
+  if (is_new) {
     round_.begun.push_back(question);
+    ++pending_;
+  }
   int status = known ? known->status() : 0;
   bool is_lacking = !known || (how == need::vital && status != 200) ||
                     (how == need::certain && status != 200 && status != 404);
@@ -112,8 +114,17 @@ inquiry::outcome inquiry::conclude() {
     if (!std::exchange(one.is_asked, false))
       round_.ended.push_back(question);
   for (auto& question : round_.ended)
-    all_.erase(question);
+    if (!all_.extract(question).mapped().known)
+      --pending_;
   return std::exchange(round_, {});
+}
+
+// Each query also has an entry for this reader in its feed.
+std::size_t inquiry::held_bytes() const {
+  std::size_t sum = 0;
+  for (auto& [question, one] : all_)
+    sum += (2 * map_entry_bytes) + question.size();
+  return sum;
 }
 
 std::vector<std::string> inquiry::questions() const {

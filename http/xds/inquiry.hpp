@@ -116,6 +116,8 @@ public:
   outcome conclude();
 
   std::vector<std::string> questions() const;
+  /// Its memory, without the answers.
+  std::size_t held_bytes() const;
 
 private:
   struct entry {
@@ -125,6 +127,7 @@ private:
   };
 
   std::map<std::string, entry> all_;
+  std::size_t pending_ = 0; // entries without an answer
   outcome round_;
 };
 

@@ -77,11 +77,13 @@ status read_node(std::string_view bytes, request& out) {
 
 // google.rpc.Status: a code and a text.
 std::string read_refusal(std::string_view bytes) {
+  // Each resource of the rejected response may store a copy.
+  constexpr std::size_t text_bytes_max = 4096;
   protobuf::reader in(bytes);
   std::string text;
   while (auto one = in.next())
     if (one->is_length_delimited() && one->number == envoy::rpc_status::message)
-      text = one->payload;
+      text = one->payload.substr(0, text_bytes_max);
   return text;
 }
 
@@ -172,6 +174,22 @@ result<request> read_request(dialect spoken, std::string_view bytes) {
   if (in.failed())
     return fail(errc::corrupt, "malformed discovery request");
   return out;
+}
+
+std::size_t index_bytes(const resource_set& all) {
+  std::size_t sum = 0;
+  for (const auto& of_kind : all)
+    for (const auto& [name, content] : of_kind)
+      sum += map_entry_bytes + name.size() + content.version.size();
+  return sum;
+}
+
+std::size_t message_bytes(const resource_set& all) {
+  std::size_t sum = 0;
+  for (const auto& of_kind : all)
+    for (const auto& [name, content] : of_kind)
+      sum += sizeof(std::string) + content.bytes->capacity();
+  return sum;
 }
 
 std::string short_digest(std::string_view bytes) {

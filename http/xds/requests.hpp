@@ -56,6 +56,12 @@ struct resource {
 using resources = std::map<std::string, resource>; // by name
 using resource_set = std::array<resources, kinds>;
 
+/// What an entry of a map or a set takes besides its text.
+inline constexpr std::size_t map_entry_bytes = 128;
+/// The memory of a set without its messages, which copies of the set share.
+std::size_t index_bytes(const resource_set& all);
+std::size_t message_bytes(const resource_set& all);
+
 /// A hash in hexadecimal digits.
 std::string short_digest(std::string_view bytes);
 

@@ -8,6 +8,10 @@ import base64
 import json
 import urllib.parse
 
+from node import contains, until
+
+SETTINGS = {"acl": {"enabled": True,
+                    "tokens": {"master": "root", "default": "root"}}}
 SCENARIOS = []
 LONG = "x" * 400_000
 ANY = ""  # the request may be rejected
@@ -64,6 +68,27 @@ def instances(count, fields):
         yield txn([{"Service": {"Verb": "set", "Node": "n", "Service": {
             "ID": f"i{number}", **fields(number)}}}
             for number in range(start, start + 100)])
+
+
+ALL_HTTP = entry("proxy-defaults", "global", Config={"protocol": "http"})
+
+
+def send(node, method, path, body, expected=None):
+    if not isinstance(body, (str, type(None))):
+        body = json.dumps(body, separators=(",", ":"))
+    response = node.http(method, path, body, seconds=300)
+    if expected is None:
+        return response.ok()
+    contains(response.text[:2000], expected, f"the response to {path[:60]}")
+    return response
+
+
+def prepare(node):
+    until("the CA",
+          lambda: node.http("GET", "/v1/discovery-chain/a").status == 200)
+    send(node, *ALL_HTTP)
+    send(node, *catalog())
+    return node
 
 
 @scenario

@@ -98,10 +98,10 @@ class Way:
 class Federation:
     """A server and a client agent in dc1, and a server in dc2."""
 
-    def __init__(self, binary, home):
+    def __init__(self, binary, home, limits=()):
         def start(name, *flags):
             node = Node(binary, f"-node={name}", *flags, config=SETTINGS,
-                        data_dir=home / name)
+                        data_dir=home / name, limits=limits)
             self.names[node] = name
             return node.start()
 

@@ -4,9 +4,6 @@ time, concurrent writes, and oversized records in the log of a release."""
 
 import concurrent.futures
 import functools
-import json
-import pathlib
-import re
 import resource
 
 from cluster import Cluster
@@ -14,13 +11,16 @@ from costly_requests import (
     ANY,
     LONG,
     SCENARIOS,
+    SETTINGS,
     catalog,
     checks,
-    entry,
     get,
+    prepare,
     resolver,
+    send,
     splitter,
 )
+from floods import peak_mib
 from node import (
     Node,
     Skipped,
@@ -30,39 +30,16 @@ from node import (
     has_enrollment,
     main,
     test,
-    until,
 )
 
-SETTINGS = {"acl": {"enabled": True,
-                    "tokens": {"master": "root", "default": "root"}}}
 PEAK_MIB_MAX = 256  # half of the smallest supported server
 # The kernel ends an agent that exceeds these. The CPU time of a scenario is
 # ample for an unoptimized build, and does not depend on the machine's load.
 CAPS = [(resource.RLIMIT_DATA, 768 << 20), (resource.RLIMIT_CPU, 30)]
-ALL_HTTP = entry("proxy-defaults", "global", Config={"protocol": "http"})
-
-
-def send(node, method, path, body, expected=None):
-    if not isinstance(body, (str, type(None))):
-        body = json.dumps(body, separators=(",", ":"))
-    response = node.http(method, path, body, seconds=300)
-    if expected is None:
-        return response.ok()
-    contains(response.text[:2000], expected, f"the response to {path[:60]}")
-    return response
-
-
-def prepare(node):
-    until("the CA",
-          lambda: node.http("GET", "/v1/discovery-chain/a").status == 200)
-    send(node, *ALL_HTTP)
-    send(node, *catalog())
-    return node
 
 
 def check_peak(node):
-    status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text()
-    peak = int(re.search(r"VmHWM:\s*(\d+)", status)[1]) >> 10
+    peak = peak_mib(node)
     check(peak < PEAK_MIB_MAX, f"the agent has used {peak} MiB")
 
 

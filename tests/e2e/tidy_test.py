@@ -45,5 +45,20 @@ def error_searches(home):
         equal(output.count("the text of an error"), findings, line)
 
 
+@test("a container that clients can fill must name its account")
+def client_buffers(home):
+    for directory in "actors/serving", "scripts":
+        (home / directory).mkdir(parents=True)
+    (home / "actors/serving/a.cpp").write_text(
+        "struct state {\n  std::deque<std::function<void()>>\n      jobs;\n};\n"
+        "void f() {\n  std::vector<int> local;\n}\n")
+    for table, findings in (("", 1), ("request serving/a.cpp jobs", 0),
+                            ("free serving/a.cpp jobs", 1),
+                            ("request serving/a.cpp jobs removed", 1)):
+        (home / "scripts/client_buffers.txt").write_text(table)
+        _, output = do(sys.executable, SOURCES / "scripts/tidy.py", home)
+        equal(output.count("client_buffers.txt"), findings, output)
+
+
 if __name__ == "__main__":
     main()

@@ -1,6 +1,7 @@
 #include "actors/agent/diagnostics/metrics.hpp"
 
 #include "actors/agent/diagnostics/self_checks.hpp"
+#include "actors/base/client_memory.hpp"
 #include "actors/base/descriptors.hpp"
 #include "actors/base/host_limits.hpp"
 #include "actors/base/version.hpp"
@@ -50,6 +51,8 @@ void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
   auto memory = read_own_memory();
   gauges.push_back({"runtime.alloc_bytes", memory.resident_bytes});
   gauges.push_back({"runtime.sys_bytes", memory.virtual_bytes});
+  gauges.push_back({"client_memory.bytes", client_memory().total()});
+  gauges.push_back({"client_memory.rejections", client_memory().rejections()});
   gauges.push_back({"runtime.descriptors.open", open_descriptors()});
   gauges.push_back({"runtime.descriptors.max", descriptors_max()});
   if (auto limit = container_memory_max(); limit > 0)

@@ -28,6 +28,8 @@ struct doctor_run {
   reply_callback respond;
   std::map<std::string, http::client::response> responses; // by path
   std::size_t pending = 0;
+  client_id client{};
+  quota_lease lease = {};
 };
 
 struct troubleshooter_state {
@@ -36,6 +38,7 @@ struct troubleshooter_state {
 
   agent_context_ptr context;
   std::list<own_api> reads;
+  fair_quota read_quota{doctor_reads_max};
   std::map<std::uint64_t, reply_callback> lookups;
   std::uint64_t last_lookup = 0;
 };
@@ -61,7 +64,9 @@ void continue_doctor(troubleshooter_ptr self,
   if (missing.empty())
     return run->respond(http::json_reply(std::move(*report), true));
   auto& state = self->state;
-  if (state.reads.size() + missing.size() > doctor_reads_max)
+  run->lease = nullptr;
+  run->lease = state.read_quota.acquire(run->client, missing.size());
+  if (!run->lease)
     return run->respond(
         http::error_reply(429, "failed to diagnose the cluster: the limit of " +
                                    std::to_string(doctor_reads_max) +
@@ -91,8 +96,8 @@ void start_doctor(troubleshooter_ptr self,
         http::error_reply(400, "the ACL token contains a control character"));
   if (!self->state.context->open_api_session)
     return respond(http::error_reply(501, "this node has no HTTP API"));
-  continue_doctor(self, std::make_shared<doctor_run>(
-                            doctor_run{call.token, respond, {}, 0}));
+  continue_doctor(self, std::make_shared<doctor_run>(doctor_run{
+                            call.token, respond, {}, 0, call.client()}));
 }
 
 // GET /v1/agent/dns: which ACL token this agent's DNS interface uses, and how

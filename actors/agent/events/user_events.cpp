@@ -78,7 +78,9 @@ void list_events(user_events_ptr self,
   auto& state = self->state;
   if (!must_block(state, call.request))
     return respond(event_list_response(state, call));
-  auto lease = state.query_quota.acquire(call.client());
+  auto lease = state.query_quota.acquire(
+      call.client(),
+      request_units(call.request.name.size() + call.token.size()));
   if (!lease)
     return respond(
         http::error_reply(429, std::to_string(event_queries_max) +

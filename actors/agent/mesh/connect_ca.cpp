@@ -97,9 +97,12 @@ void get_leaf(connect_ca_ptr self, const leaf_call& call,
               const reply_callback& respond) {
   auto& state = self->state;
   auto lookup = look_up_leaf(self, call);
-  auto lease = must_block(call, lookup)
-                   ? state.query_quota.acquire(call.client())
-                   : nullptr;
+  auto lease =
+      must_block(call, lookup)
+          ? state.query_quota.acquire(
+                call.client(),
+                request_units(call.request.service.size() + call.token.size()))
+          : nullptr;
   if (!lease)
     return respond(leaf_response(call, lookup));
   auto& context = *state.context;

@@ -2,6 +2,7 @@
 
 #include "http/ca/providers.hpp"
 #include "http/pki/intermediate.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
@@ -146,7 +147,9 @@ void leaf_cache::complete(const order& ordered,
   pending_.erase(ordered.service);
   failures_.erase(ordered.service);
   if (!leaf) {
-    if (failures_.size() >= cached_leaves_max)
+    while (!failures_.empty() &&
+           failures_.size() >=
+               cached_leaves_max / request_units(ordered.service.size()))
       failures_.erase(failures_.begin());
     failures_[ordered.service] = {leaf.failure(), now_ms + leaf_retry_ms};
     return;

@@ -23,7 +23,8 @@ void announce_command(operator_commands_ptr self, pending_command command,
   auto& state = self->state;
   if (command.results.empty())
     return command.on_complete({});
-  if (state.pending.size() >= pending_commands_max)
+  command.lease = state.quota.acquire(command.client);
+  if (!command.lease)
     return respond(
         http::error_reply(429, std::to_string(pending_commands_max) +
                                    " operator commands are already pending, "
@@ -68,6 +69,7 @@ void issue_node_command(operator_commands_ptr self,
   pending_command command;
   command.target = http::routes::target_of(call.request);
   command.author = call.author;
+  command.client = call.client();
   command.results.try_emplace(call.request.node);
   command.on_complete = [respond](const command_results& results) {
     auto& [node, result] = *results.begin();
@@ -101,6 +103,7 @@ void collect_proxy_lists(operator_commands_ptr self,
   pending_command command;
   command.target = "/v1/agent/connect/proxies";
   command.author = call.author;
+  command.client = call.client();
   for (auto& service : snapshot->catalog.proxies())
     if (!service->kind.empty())
       command.results.try_emplace(service->node);

@@ -45,6 +45,8 @@ struct pending_command {
   std::size_t unreported = 0; // nodes whose result is missing
   /// Called once, when all nodes have reported or the command has timed out.
   std::function<void(const command_results&)> on_complete;
+  client_id client{};
+  quota_lease lease;
 };
 
 using operator_commands_actor = caf::typed_actor<
@@ -66,6 +68,7 @@ struct operator_commands_state {
   agent_context_ptr context;
   agent_actor agent; // executes the commands that target this node
   std::map<std::string, pending_command> pending; // by ID
+  fair_quota quota{pending_commands_max};
 };
 
 using operator_commands_ptr =

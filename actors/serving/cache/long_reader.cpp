@@ -1,5 +1,6 @@
 #include "actors/serving/cache/long_reader.hpp"
 
+#include "actors/base/thread_time.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/job_lanes.hpp"
 #include "actors/serving/clients/usage.hpp"
@@ -90,22 +91,16 @@ using long_reader_ptr =
 using read_worker_actor =
     caf::typed_actor<caf::replies_to<at::read>::with<http::rendered_ptr>>;
 
-span worker_cpu_time() {
-  timespec time{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return std::chrono::seconds(time.tv_sec) + span(time.tv_nsec);
-}
-
 // A shared job is charged to the client that has requested it first.
 read_worker_actor spawn_read_worker(caf::actor_system& system,
                                     const pending_read& read,
                                     const std::shared_ptr<node_usage>& usage) {
   auto work = [run = read.job.run, demand = read.demand,
                client = read.job.client, usage](at::read) {
-    auto began = worker_cpu_time();
+    auto began = thread_cpu_time();
     auto response = run([&] { return demand->cancel_if_abandoned(); });
     if (usage)
-      usage->charge_job(client, worker_cpu_time() - began);
+      usage->charge_job(client, thread_cpu_time() - began);
     return response;
   };
   return system.spawn<caf::lazy_init>(

@@ -8,19 +8,15 @@ http::rendered_ptr unsent_answers::count(const http::rendered_ptr& answer,
                                          client_id client) {
   if (!is_large(*answer))
     return answer;
-  auto lease = bytes_.acquire(client, answer->body->capacity());
-  if (!lease) {
-    return http::error_reply(
-        503,
-        "more than " + std::to_string(unsent_answers_bytes_max >> 20) +
-            " MiB of responses are buffered for slow clients; retry later");
-  }
+  const auto bytes = answer->body->capacity();
+  if (!ledger_->admits(memory_use::response, client, bytes))
+    return http::error_reply(503,
+                             "too many large responses are waiting to be "
+                             "sent (limits.client_memory_mb); retry later");
+  memory_charge charge(*ledger_, memory_use::response);
+  charge.update({client, bytes});
   auto counted = std::make_shared<http::rendered>(*answer);
-  counted->body = std::shared_ptr<const std::string>(
-      answer->body.get(), [kept = answer->body, lease](auto*) mutable {
-        kept.reset();
-        lease.reset();
-      });
+  counted->body = with_body_charge(answer->body, std::move(charge));
   return counted;
 }
 

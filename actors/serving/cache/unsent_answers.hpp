@@ -1,20 +1,15 @@
 #pragma once
 
-// Bounds the memory of large answers whose clients do not read them, over all
-// connections of a node. Any thread may use it.
+// Charges large responses until a connection takes them over, for example while
+// they wait for compression. Any thread may use it.
 
+#include "actors/base/client_memory.hpp"
 #include "http/rendered.hpp"
-#include "protocol/base/fair/fair_quota.hpp"
 
 namespace praetor::actors {
 
-/// Answers of this size count; smaller ones are bounded by the number of
-/// connections.
+/// Smaller responses are bounded by the number of connections.
 inline constexpr std::size_t large_answer_bytes = 64u << 10;
-
-/// Large answers that may exist at once. An agent with 512 MiB keeps half for
-/// its state.
-inline constexpr std::size_t unsent_answers_bytes_max = 256u << 20;
 
 inline bool is_large(const http::rendered& response) {
   return response.body && response.body->capacity() >= large_answer_bytes;
@@ -22,15 +17,15 @@ inline bool is_large(const http::rendered& response) {
 
 class unsent_answers {
 public:
-  /// The same answer, counted until nobody holds its body any more; or a
-  /// refusal, if there are too many others.
+  explicit unsent_answers(memory_ledger& ledger = client_memory())
+      : ledger_(&ledger) {}
+
+  /// Returns the response with a charged body, or status 503.
   http::rendered_ptr count(const http::rendered_ptr& answer,
                            client_id client = {});
 
-  std::size_t bytes() const { return bytes_.used(); }
-
 private:
-  fair_quota bytes_{unsent_answers_bytes_max};
+  memory_ledger* ledger_;
 };
 
 } // namespace praetor::actors

@@ -1,5 +1,8 @@
 #include "actors/serving/clients/usage.hpp"
 
+#include "actors/base/client_memory.hpp"
+#include "actors/runtime/turn.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -10,17 +13,12 @@ namespace {
 constexpr std::size_t server_usage_rows = 2048;
 constexpr std::size_t agent_usage_rows = 128;
 
-// The only source of `usage_row::memory_bytes` on a node.
-std::uint64_t memory_held_by(client_id /*client*/) {
-  return 0; // MERGE: client_memory().held_by(client)
-}
-
 // A client has a row in each table, but its memory must count only once.
 void add_held_memory(std::vector<usage_row>& rows) {
   std::set<client_id> seen;
   for (auto& row : rows)
     if (seen.insert(row.client).second)
-      row.memory_bytes = memory_held_by(row.client);
+      row.memory_bytes = client_memory().held_by(row.client);
 }
 
 } // namespace
@@ -46,7 +44,13 @@ node_usage::node_usage(bool is_server)
 
 loop_usage& node_usage::add_loop(io::loop& loop) {
   const std::scoped_lock lock(mutex_);
-  return loops_.emplace_back(loop, capacity_);
+  auto& added = loops_.emplace_back(loop, capacity_);
+  auto& turns = io::turns_of(loop).fair_work;
+  turns.bill_message = [&added](client_id client) {
+    added.charge({client, client});
+  };
+  turns.bill_time = std::bind_front(&node_usage::charge_job, this);
+  return added;
 }
 
 void node_usage::charge_job(client_id client, span cpu) {

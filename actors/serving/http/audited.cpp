@@ -108,8 +108,9 @@ void ask_holder(http_session_ptr self, const std::string& token,
     auto& known = services.audit->holders;
     if (known.size() >= known_tokens_max)
       known.clear();
-    known[token] = {who, services.time->now() +
-                             (is_told ? access->rules().ttl : holder_doubt)};
+    if (token.size() <= cached_secret_bytes_max)
+      known[token] = {who, services.time->now() +
+                               (is_told ? access->rules().ttl : holder_doubt)};
     if (!self->state.is_active(number))
       return;
     then(who);

@@ -65,7 +65,7 @@ bool takes_long_to_compress(const http::request& asked,
       answer.content_type == "application/x-gzip")
     return false;
   // The compressed copy would not fit beside it, so the work would be wasted.
-  if (answer.body->capacity() > unsent_answers_bytes_max / 8 * 7)
+  if (answer.body->capacity() > pending_response_bytes_max / 8 * 7)
     return false;
   auto* accepts = asked.find_header(accepted_codings);
   return accepts && http::accepts_gzip(*accepts);

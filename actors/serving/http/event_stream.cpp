@@ -88,7 +88,6 @@ void send_events(http_session_ptr self, const http::request& query,
   }
   if (!is_streaming_events(state.activity))
     begin_event_stream(state, response);
-  // Sharing the body keeps it counted in `unsent_answers` until it is written.
   state.connection->stream_shared(response.body);
   if (response.is_periodic) {
     state.connection->stream("\n");

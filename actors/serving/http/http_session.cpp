@@ -79,6 +79,8 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
   if (active.continues_event_stream || is_stream_part(*response))
     return send_events(self, *completed, *response, source);
   state.activity.emplace<awaiting_request>();
+  if (is_large(*response))
+    state.stream->hold(state.usage.client(), 0, false);
   if (state.stream->is_in_process())
     respond_in_process(*state.stream, *response, source);
   else
@@ -304,6 +306,9 @@ void route_request(http_session_ptr self, const std::string& token) {
   auto& with = *self->state.services;
   auto& active = *self->state.active().request;
   self->state.usage.begin(active_handle(self), with, token);
+  if (must_wait(self->state))
+    return wait_for_turn(active_handle(self), self->state, token,
+                         [=] { route_request(self, token); });
   if (auto denial = admit_body(with, active, self->state.usage.client()))
     return send_response(self, denial);
   execute_route(self, http::dispatch(active, *with.node_context, token), token);
@@ -360,6 +365,7 @@ void pump(http_session_ptr self) {
     flush(self);
   }
   flush(self);
+  charge_session(state);
   state.stream->set_reading(state.connection->wants_read());
   if (started == requests_per_message)
     return self->send(self, at::written::value); // resumes in a later turn
@@ -371,26 +377,6 @@ void pump(http_session_ptr self) {
   if (must_close && !state.is<active_request>())
     return drain_connection(self);
   update_deadline(self, has_backlog);
-}
-
-// Releases what other actors hold for the request of a disconnected client.
-void cancel_active_request(http_session_ptr self) {
-  auto& state = self->state;
-  auto& services = *state.services;
-  if (stage_if<request_stage::blocked>(state.activity))
-    self->send(services.watches, at::unwatch::value, watcher_actor{self},
-               state.request_id);
-  if (auto* forwarded = stage_if<request_stage::forwarded>(state.activity)) {
-    if (forwarded->via == forward_relay::datacenter_router)
-      self->send(services.datacenters, at::unwatch::value, forwarded->ticket);
-    else if (forwarded->via == forward_relay::agent_cache)
-      cancel_view_request(services, forwarded->ticket);
-    else
-      self->send(services.cluster, at::unwatch::value, forwarded->ticket);
-  }
-  cancel_snapshot_stream(self);
-  audit_disconnect(services, state.active());
-  state.times.abandon(services);
 }
 
 void close(http_session_ptr self) {

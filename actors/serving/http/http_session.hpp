@@ -11,6 +11,7 @@
 #include "actors/serving/serving.hpp"
 #include "http/connection.hpp"
 #include "http/routes/router.hpp"
+#include "protocol/base/fair/client_window.hpp"
 
 namespace praetor::actors {
 
@@ -32,6 +33,10 @@ inline constexpr span linger = std::chrono::milliseconds(500);
 /// does not distinguish a half-closed client from one that has gone away.
 inline constexpr span half_closed_wait_max = std::chrono::seconds(10);
 
+/// The large requests of one client that a loop has in progress. Decoded, each
+/// takes many times its size, and delays other clients' writes in the Raft log.
+inline constexpr std::size_t large_requests_bytes_max = 2U << 20;
+
 /// The dependencies shared by all sessions of one loop. It outlives them.
 struct http_services : serving_parts {
   const std::string* date = nullptr; // the current value of the Date header
@@ -47,6 +52,7 @@ struct http_services : serving_parts {
   bool has_no_state = false;
   /// Generates the nonzero ID of a forwarded request.
   std::function<std::uint64_t()> next_ticket;
+  mutable client_window large_requests{large_requests_bytes_max};
 };
 
 /// A session has one timer. The time limit that it enforces depends on the
@@ -98,6 +104,7 @@ struct http_session_state {
   std::unique_ptr<http::connection> connection;
   connection_phase phase = connection_phase::open;
   bool is_stream_periodic = false; // else a stream has server-sent events
+  bool has_charged_input = false;
   session_activity activity;
   /// Incremented for each `active_request` and each `authorizing_body`.
   std::uint64_t request_id = 0;
@@ -137,6 +144,21 @@ void authorize_body(http_session_ptr self);
 /// request has been rejected or is about to be.
 bool admit_active_request(http_session_state& session, const open_request& call,
                           const http::routed& routed, const std::string& token);
+
+// -- session_account.cpp ------------------------------------------------------
+// The memory and the time that a session takes from its client's share.
+
+/// Charges the buffered input and the request in progress.
+void charge_session(http_session_state& session);
+
+/// Whether the active request must pass `wait_for_turn` before it is decoded.
+bool must_wait(http_session_state& session);
+void wait_for_turn(const open_request& call, http_session_state& session,
+                   const std::string& token,
+                   const std::function<void()>& resume);
+
+/// Releases what other actors hold for the request of a disconnected client.
+void cancel_active_request(http_session_ptr self);
 
 // -- in_process.cpp -----------------------------------------------------------
 // The session's side of `own_api`, whose requests and responses are messages.

@@ -5,6 +5,7 @@
 
 #include "actors/serving/http/audit_trail.hpp"
 #include "http/message.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -152,6 +153,8 @@ struct active_request {
   request_stage::any stage = request_stage::executing{};
   std::unique_ptr<audit_note> audit = nullptr; // null unless it is audited
   std::unique_ptr<snapshot_stream> snapshot = nullptr;
+  quota_lease window_place = nullptr; // of a large request
+  bool has_turn = false;
 };
 
 /// An event stream is open, and its next query has not started yet.

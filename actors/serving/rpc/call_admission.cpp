@@ -1,11 +1,92 @@
 #include "actors/serving/rpc/rpc_server.hpp"
 
+#include "actors/base/sender.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/execute.hpp"
 #include "http/options.hpp"
+#include "http/routes/bodies.hpp"
 
 namespace praetor::actors {
+namespace {
+
+// As in Consul, the agent that receives a value or a transaction limits its
+// size. Decoding a large transaction is expensive, so it needs a writer's
+// token.
+bool is_limited_by_sender(const serving_parts& with,
+                          const http::request& request) {
+  auto body = request.policy().body;
+  if (body != http::body_class::transaction)
+    return body == http::body_class::value;
+  auto who =
+      with.access ? rights_of(with, http::token_of(request)) : model::rights();
+  return who && (!*who || (*who)->allows_any_write());
+}
+
+} // namespace
+
+// The agent that has read the body may have higher limits than this server.
+void limit_body(const rpc_server_state& state, http::request& request) {
+  if (!state.body_bytes_max)
+    return;
+  request.body_max = state.body_bytes_max(request);
+  if (request.body_length > request.body_max &&
+      is_limited_by_sender(*state.with, request))
+    request.body_max =
+        http::body_bytes_max(request.policy().body, http::body_settings_max);
+  request.body_too_large = request.body_length > request.body_max;
+  if (request.body_too_large)
+    request.body.clear();
+}
+
+// A fleet's blocking queries are most of the calls. They have a quota of their
+// own, so that they can neither displace each other nor ordinary requests.
+bool charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
+  constexpr std::size_t call_bytes = 2048; // with its entries in the indexes
+  auto& waiting = self->state.calls.at(number);
+  const auto client = waiting.usage.client();
+  waiting.lease = self->state.waiting.acquire(client);
+  if (!waiting.lease)
+    return false;
+  waiting.charge = {client_memory(), memory_use::request,
+                    [send = sender_to(self), number] {
+                      send(at::watch::value, watch_answer{number, nullptr});
+                    }};
+  waiting.charge.update({client, call_bytes + waiting.request_bytes});
+  return true;
+}
+
+// Routes take the name of their node from it, and how it wants addresses.
+const http::node_context& context_of(rpc_server_state& state,
+                                     const remote_request& asked) {
+  bool is_ours =
+      asked.node.empty() || asked.node == state.with->node_context->node_name;
+  if (state.contexts.size() >= contexts_kept_max)
+    state.contexts.clear();
+  auto& kept = state.contexts[{asked.node, asked.shows_wan_addresses}];
+  if (kept.node_name.empty()) {
+    kept = *state.with->node_context;
+    if (!is_ours)
+      kept.node_name = asked.node;
+    kept.kv_value_bytes_max = http::body_settings_max.kv_value;
+    kept.txn_bytes_max = http::body_settings_max.transaction;
+    kept.shows_wan_addresses = asked.shows_wan_addresses;
+    kept.translate_wan_addresses = false; // the forwarding agent decides
+    kept.disables_coordinates = false;    // here too
+  }
+  return kept;
+}
+
+std::string acl_datacenter_of(const serving_parts& with,
+                              const http::request& request) {
+  if (!with.access || !request.policy().has(http::trait::acl_records))
+    return {};
+  std::string datacenter(request.query_value("dc"));
+  auto* forwarder = request.find_header(http::datacenter_header);
+  if (datacenter.empty() && forwarder)
+    datacenter = *forwarder;
+  return datacenter == with.node_context->datacenter ? "" : datacenter;
+}
 
 bool must_forward_to_leader(http::runs_on node, const shared_state& source) {
   return (node == http::runs_on::server || node == http::runs_on::leader) &&

@@ -2,6 +2,7 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/client_turns.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/peering/requests.hpp"
@@ -78,6 +79,12 @@ void finish(rpc_server_ptr self, std::uint64_t number,
     deliver(self, number, reply_head_of(*what, source), what->body);
 }
 
+http::rendered_ptr too_many_calls() {
+  return http::error_reply(429, "too many forwarded requests: the limit of " +
+                                    std::to_string(remote_requests_max) +
+                                    " is reached");
+}
+
 class rpc_responder final : public responder {
 public:
   explicit rpc_responder(rpc_server_ptr self) : self_(self) {}
@@ -100,6 +107,8 @@ public:
   }
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
+    if (!charge_waiting_call(self_, number))
+      return answer(number, too_many_calls(), nullptr);
     leave({this, number}, *self_->state.with, tracing::part::wait);
     auto& one = self_->state.calls.at(number);
     one.asked = asked;
@@ -137,6 +146,8 @@ void forward(rpc_server_ptr self, const open_request& to,
   auto& state = self->state;
   if (!state.with->datacenters)
     return to.answer(where.refused);
+  if (is_read(asked) && !charge_waiting_call(self, to.number))
+    return to.answer(too_many_calls());
   state.with->count_request("rpc.cross-dc");
   state.calls.at(to.number).is_remote = true;
   leave_for_node(to, *state.with, asked.headers);
@@ -164,27 +175,6 @@ void forward_to_leader(rpc_server_ptr self, const open_request& to,
       .then(if_awaited<remote_reply>(to, done), answer_failure(to));
 }
 
-// Routes take the name of their node from it, and how it wants addresses.
-const http::node_context& context_of(rpc_server_state& state,
-                                     const remote_request& asked) {
-  bool is_ours =
-      asked.node.empty() || asked.node == state.with->node_context->node_name;
-  if (state.contexts.size() >= contexts_kept_max)
-    state.contexts.clear();
-  auto& kept = state.contexts[{asked.node, asked.shows_wan_addresses}];
-  if (kept.node_name.empty()) {
-    kept = *state.with->node_context;
-    if (!is_ours)
-      kept.node_name = asked.node;
-    kept.kv_value_bytes_max = http::body_settings_max.kv_value;
-    kept.txn_bytes_max = http::body_settings_max.transaction;
-    kept.shows_wan_addresses = asked.shows_wan_addresses;
-    kept.translate_wan_addresses = false; // the forwarding agent decides
-    kept.disables_coordinates = false;    // here too
-  }
-  return kept;
-}
-
 remote_reply refusal(int status, const std::string& why) {
   auto what = http::error_reply(status, why);
   auto out = reply_head_of(*what, nullptr);
@@ -198,46 +188,6 @@ remote_reply sent_elsewhere() {
   auto response = refusal(500, no_leader().text);
   response.failure = no_leader();
   return response;
-}
-
-// Empty unless the request is for an ACL route, on behalf of another
-// datacenter.
-std::string acl_datacenter_of(const serving_parts& with,
-                              const http::request& request) {
-  if (!with.access || !request.policy().has(http::trait::acl_records))
-    return {};
-  std::string datacenter(request.query_value("dc"));
-  auto* forwarder = request.find_header(http::datacenter_header);
-  if (datacenter.empty() && forwarder)
-    datacenter = *forwarder;
-  return datacenter == with.node_context->datacenter ? "" : datacenter;
-}
-
-// As in Consul, the agent that receives a value or a transaction limits its
-// size. Decoding a large transaction is expensive, so it needs a writer's
-// token.
-bool is_limited_by_sender(const serving_parts& with,
-                          const http::request& request) {
-  auto body = request.policy().body;
-  if (body != http::body_class::transaction)
-    return body == http::body_class::value;
-  auto who =
-      with.access ? rights_of(with, http::token_of(request)) : model::rights();
-  return who && (!*who || (*who)->allows_any_write());
-}
-
-// The agent that has read the body may have higher limits than this server.
-void limit_body(const rpc_server_state& state, http::request& request) {
-  if (!state.body_bytes_max)
-    return;
-  request.body_max = state.body_bytes_max(request);
-  if (request.body_length > request.body_max &&
-      is_limited_by_sender(*state.with, request))
-    request.body_max =
-        http::body_bytes_max(request.policy().body, http::body_settings_max);
-  request.body_too_large = request.body_length > request.body_max;
-  if (request.body_too_large)
-    request.body.clear();
 }
 
 // A write waits here rather than in `leader_client`, so that its agent can
@@ -302,6 +252,31 @@ void cancel_repeated_query(rpc_server_ptr self, std::uint64_t ticket) {
     unwatch(self, ticket);
 }
 
+void route_call(rpc_server_ptr self, const open_request& to,
+                const remote_request& asked, http::request& request,
+                const std::string& token) {
+  auto& state = self->state;
+  auto& one = state.calls.at(to.number);
+  auto& source = state.with->readers->source();
+  if (auto denial = admit_body(*state.with, request, one.usage.client()))
+    return to.answer(denial);
+  auto routed = http::dispatch(request, context_of(state, asked), token);
+  auto& what = routed.what;
+  if (!admit_call(state, to, asked, request, routed))
+    return;
+  if (auto* where = std::get_if<http::forward_action>(&what))
+    forward(self, to, *where, asked);
+  else if (must_forward_to_leader(routed.placement.node, source))
+    forward_to_leader(self, to, asked);
+  else if (!one.acl_datacenter.empty())
+    execute_for_secondary(to, *state.with, std::move(what), token);
+  else if (routed.placement.node != http::runs_on::local_agent)
+    execute_here(self, to, std::move(what), request, min_index_of(asked));
+  else
+    to.answer(http::error_reply(
+        400, "this endpoint cannot be forwarded to a server"));
+}
+
 reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto& state = self->state;
   auto promise = self->make_response_promise<remote_reply>();
@@ -349,26 +324,32 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     state.numbers.emplace(asked.ticket, to.number);
   auto token = http::token_of(request);
   one.usage.begin(to, *state.with, token);
-  if (auto denial = admit_body(*state.with, request, one.usage.client())) {
-    to.answer(denial);
-    return promise;
-  }
-  auto routed = http::dispatch(request, context_of(state, asked), token);
-  auto& what = routed.what;
-  if (!admit_call(state, to, asked, request, routed))
-    return promise;
-  if (auto* where = std::get_if<http::forward_action>(&what))
-    forward(self, to, *where, asked);
-  else if (must_forward_to_leader(routed.placement.node, source))
-    forward_to_leader(self, to, asked);
-  else if (!one.acl_datacenter.empty())
-    execute_for_secondary(to, *state.with, std::move(what), token);
-  else if (routed.placement.node != http::runs_on::local_agent)
-    execute_here(self, to, std::move(what), request, min_index_of(asked));
+  one.request_bytes =
+      (4 * (asked.target.size() + token.size())) + (2 * asked.body.size());
+  if (!io::is_contended())
+    route_call(self, to, asked, request, token);
   else
-    to.answer(http::error_reply(
-        400, "this endpoint cannot be forwarded to a server"));
+    io::await_turn(self, one.usage.client(), [=]() mutable {
+      if (!to.is_awaited())
+        return;
+      self->state.calls.at(to.number).usage.begin(to, *self->state.with, token);
+      route_call(self, to, asked, request, token);
+    });
   return promise;
+}
+
+void cancel_call(rpc_server_ptr self, std::uint64_t number,
+                 const http::rendered_ptr& response) {
+  auto& with = *self->state.with;
+  auto& open = self->state.calls.at(number);
+  end_notes(with, std::move(open.notes), 0);
+  if (open.asked)
+    self->send(with.watches, at::unwatch::value, watcher_actor{self}, number);
+  if (open.is_remote)
+    self->send(with.datacenters, at::unwatch::value, open.ticket);
+  if (open.is_led)
+    self->send(with.cluster, at::unwatch::value, open.ticket);
+  finish(self, number, response, nullptr);
 }
 
 void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
@@ -382,18 +363,9 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
   // A write that has begun cannot be cancelled, so its outcome is reported.
   if (state.calls.at(number).is_write && !state.calls.at(number).asked)
     return;
-  end_notes(*state.with, std::move(state.calls.at(number).notes), 0);
-  if (state.calls.at(number).asked)
-    self->send(state.with->watches, at::unwatch::value, watcher_actor{self},
-               number);
-  if (state.calls.at(number).is_remote)
-    self->send(state.with->datacenters, at::unwatch::value, ticket);
-  if (state.calls.at(number).is_led)
-    self->send(state.with->cluster, at::unwatch::value, ticket);
-  finish(self, number,
-         http::error_reply(500,
-                           "the request was canceled by the forwarding agent"),
-         nullptr);
+  cancel_call(self, number,
+              http::error_reply(
+                  500, "the request was canceled by the forwarding agent"));
 }
 
 void reset_outdated_views(rpc_server_ptr self) {
@@ -411,7 +383,10 @@ void reset_outdated_views(rpc_server_ptr self) {
 void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
   auto& state = self->state;
   auto found = state.calls.find(given.number);
-  if (found == state.calls.end() || !found->second.asked)
+  if (found != state.calls.end() && found->second.charge.is_evicted())
+    return cancel_call(self, given.number,
+                       http::error_reply(429, client_memory_text));
+  if (found == state.calls.end() || !found->second.asked || !given.answer)
     return;
   open_request call{state.answers.get(), given.number};
   come_back(call, *state.with);
@@ -428,10 +403,10 @@ std::optional<open_request>
 begin_call(rpc_server_ptr self, model::author requester,
            std::function<void(remote_reply)> deliver, bool is_urgent) {
   auto& state = self->state;
-  if (state.calls.size() >= remote_requests_max * (is_urgent ? 2 : 1)) {
-    deliver(refusal(429, "too many forwarded requests: the limit of " +
-                             std::to_string(remote_requests_max) +
-                             " is reached"));
+  const auto limit = remote_requests_max * (is_urgent ? 2 : 1);
+  if (state.calls.size() >= limit &&
+      state.calls.size() - state.waiting.used() >= limit) {
+    deliver(refusal(429, *too_many_calls()->body));
     return std::nullopt;
   }
   state.with->count_request(request_counter::rpc);

@@ -44,12 +44,16 @@ struct rpc_server_state : rpc_server_parts {
     std::string acl_datacenter; // see `responder`
     request_notes_ptr notes = {};
     request_usage usage;
+    std::size_t request_bytes = 0;
+    quota_lease lease;                         // of `waiting`
+    memory_charge charge;                      // while it waits
     std::shared_ptr<client_presence> presence; // created on demand
   };
 
   std::unique_ptr<responder> answers;             // the server's own
   std::map<std::uint64_t, call> calls;            // by our own number
   std::map<std::uint64_t, std::uint64_t> numbers; // by ticket
+  fair_quota waiting{remote_requests_max};
   std::uint64_t next_number = 1;
   reply_rests rests{1};
   std::optional<timer_id> rests_timer;
@@ -72,6 +76,19 @@ begin_call(rpc_server_ptr self, model::author requester,
 bool admit_call(rpc_server_state& server, const open_request& call,
                 const remote_request& origin, const http::request& request,
                 const http::routed& routed);
+
+const http::node_context& context_of(rpc_server_state& state,
+                                     const remote_request& asked);
+/// Empty unless the request is for an ACL route, on behalf of another
+/// datacenter.
+std::string acl_datacenter_of(const serving_parts& with,
+                              const http::request& request);
+/// Applies this server's limit to the body of a forwarded request.
+void limit_body(const rpc_server_state& state, http::request& request);
+
+/// For a call that may wait long. Returns false if its client has too many. An
+/// eviction arrives as a `watch_answer`.
+bool charge_waiting_call(rpc_server_ptr self, std::uint64_t number);
 
 bool must_forward_to_leader(http::runs_on node, const shared_state& source);
 

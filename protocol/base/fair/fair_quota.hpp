@@ -18,6 +18,26 @@ namespace praetor {
 /// happen on any thread and after the end of the quota.
 using quota_lease = std::shared_ptr<const void>;
 
+struct quota_request {
+  std::size_t limit = 0;
+  std::size_t total = 0; // of all clients
+  std::size_t held = 0;  // by this client
+  std::size_t cost = 0;
+};
+
+inline bool fits_fair_share(const quota_request& request) {
+  const auto& [limit, total, held, cost] = request;
+  return total == 0 || total + cost <= limit ||
+         total + held + (2 * cost) <= limit + (limit / 4);
+}
+
+/// The cost of a waiting request in a quota that counts requests. Its text may
+/// be a thousand times as long as that of an ordinary one.
+inline std::size_t request_units(std::size_t text_bytes) {
+  constexpr std::size_t unit_bytes = 512;
+  return 1 + (text_bytes / unit_bytes);
+}
+
 class fair_quota {
 public:
   explicit fair_quota(std::size_t limit) : limit_(limit) {}
@@ -27,12 +47,11 @@ public:
     PRAETOR_ASSERT(cost > 0);
     const std::scoped_lock lock(usage_->mutex);
     auto found = usage_->by_client.find(client);
-    auto held = cost + (found == usage_->by_client.end() ? 0 : found->second);
-    auto total = cost + usage_->total;
-    if (total > cost && total > limit_ && total + held > limit_ + (limit_ / 4))
+    auto held = found == usage_->by_client.end() ? 0 : found->second;
+    if (!fits_fair_share({limit_, usage_->total, held, cost}))
       return nullptr;
-    usage_->by_client[client] = held;
-    usage_->total = total;
+    usage_->by_client[client] += cost;
+    usage_->total += cost;
     return {usage_.get(), [shared = usage_, client, cost](const void*) {
               shared->release(client, cost);
             }};

@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(pool_fixture, "a group's queries end with its last member") {
   int queries = 0;
   plan_groups groups(
-      [&](auto, auto&, auto&, bool follows) { queries += follows ? 1 : -1; });
+      [&](auto&, auto&, auto&, bool follows) { queries += follows ? 1 : -1; });
   const model::service gateway{.kind = "mesh-gateway", .name = "web"};
   auto& group = groups.join({1, 1}, *login({"web", {}}), "key", gateway, {});
   CHECK(&groups.join({2, 1}, *login({"web", {}}), "key", gateway, {}) ==

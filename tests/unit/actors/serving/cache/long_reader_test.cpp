@@ -14,9 +14,10 @@ namespace long_reader_test {
 using tests::actor_world;
 
 struct long_fixture {
+  memory_ledger ledger{client_memory_limits({.total_bytes = 1U << 30})};
   actor_world world;
   tests::fake_raft raft{world};
-  unsent_answers unsent;
+  unsent_answers unsent{ledger};
   long_reader_actor reader = spawn_long_reader(world.system(), &unsent, 1);
   response_cache cache{raft.readers};
   state_listener_actor client = world.stand_in<state_listener_actor>(
@@ -69,13 +70,13 @@ TEST_CASE_FIXTURE(long_fixture, "a large answer is shared as long as somebody "
   raft.set_key("k/1", std::string(large_answer_bytes, 'x'));
   auto first = read("k/");
   CHECK(read("k/")->body == first->body);
-  CHECK(unsent.bytes() >= large_answer_bytes);
+  CHECK(ledger.total() >= large_answer_bytes);
   raft.set_key("k/2", "v");
   CHECK(read("k/")->body != first->body);
   std::weak_ptr<const std::string> held = first->body;
   first = nullptr;
   CHECK(held.expired());
-  CHECK(unsent.bytes() == 0);
+  CHECK(ledger.total() == 0);
 }
 
 TEST_CASE_FIXTURE(long_fixture,
