@@ -222,7 +222,7 @@ def crashes(binary, home):
     leader.put("/v1/kv/previous", "state")
     # Beyond 256 MiB, the parts exist only in the log.
     equal(interrupt_restore(leader, archive, leader, 290).code, 1)
-    leader.start()
+    leader.start(SLOW)
     leader = cluster.leader()
     leader.until_log("aborting an incomplete restore", 90)
     for server in cluster.nodes:
@@ -232,8 +232,10 @@ def crashes(binary, home):
             and bulk.log_bytes(server) < 160 * MIB), 60, 0.5)
     follower = cluster.others(leader)[0]
     interrupt_restore(leader, archive, follower, 60).ok()
-    follower.start()
-    leader.restart()
+    # Each server writes a snapshot now, and a vote must sync the same disk.
+    follower.start(SLOW)
+    leader.kill()
+    leader.start(SLOW)
     for server in cluster.nodes:
         until("the restored state",
               lambda server=server: len(keys_of(server)) == 800, SLOW)

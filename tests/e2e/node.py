@@ -191,9 +191,9 @@ class Node:
                 restore_signals=False)
         return self
 
-    def start(self):
+    def start(self, seconds=DEADLINE):
         self.launch()
-        until(f"a leader at {self.address}", self.is_ready)
+        until(f"a leader at {self.address}", self.is_ready, seconds)
         return self
 
     def is_ready(self):
