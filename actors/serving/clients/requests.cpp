@@ -255,8 +255,9 @@ status authorize_clients_call(const clients_call& context) {
   if (!context.reader)
     return {};
   if (context.query.verb == report_node_usage)
-    return require(*context.reader, model::resource::node,
-                   context.call.requester().node, access::write);
+    return require_stored(*context.reader, model::resource::node,
+                          context.call.requester().node, access::write,
+                          "the reporting node");
   return require(*context.reader, model::resource::operators,
                  context.query.verb == set_limit ? access::write
                                                  : access::read);
