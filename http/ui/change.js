@@ -91,6 +91,7 @@ export function subject_of({ Kind, Name, Before, After }) {
   if (Kind === 'check' && one.ServiceName) return url('services', one.ServiceName);
   if (['check', 'node', 'session'].includes(Kind)) return url('nodes', one.Node);
   if (['leader', 'server'].includes(Kind)) return url('cluster');
+  if (Kind === 'rate-limit') return url('cluster', 'clients');
   if (Kind === 'config') return url('config', Name);
   return Kind === 'intention' ? url('access', 'intentions') : null;
 }

@@ -37,6 +37,7 @@ function open(view) {
   view.refresh = poll(view, POLL_MS, async () => {
     view.data = await read('/v1/operator/clients', { sort: sort_of(view) });
     view.error = null;
+    view.live = 'live';
   });
   // Read only once, because a server visits every key for it.
   read('/v1/operator/clients/storage', {}).catch(error => ({ error })).then(stored => {
@@ -66,9 +67,11 @@ const usage_section = (view, name, title) => section(view, `busy-${name.toLowerC
 ], view.data[`${name}s`], key_of);
 
 const limit_section = view => section(view, 'rate-limits', 'Rate limits', [
-  { title: 'Client', class: 'subject', cell: limit => shown(`${limit.Kind} ${limit.Name}`) },
-  { title: 'Per second', cell: limit => number(limit.Rate) },
-  { title: 'Expires', cell: limit => moment(limit.ExpirationTime) },
+  { title: 'Client', class: 'subject', cell: ({ Kind, Name }) =>
+    Kind === 'host' ? shown(Name) : subject(
+      view.data.Clients.find(client => client.AccessorID === Name) || { AccessorID: Name }) },
+  { title: 'Per second', class: 'number', cell: limit => number(limit.Rate) },
+  { title: 'Expires', class: 'second', cell: limit => moment(limit.ExpirationTime) },
 ], view.data.Limits, limit => limit.Kind + limit.Name);
 
 function stored_sections(view) {
