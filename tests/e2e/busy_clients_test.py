@@ -188,7 +188,8 @@ def fair_rates(binary, home):
             equal(statuses(node, KEY, 1, light.headers), [200])
 
 
-@test("an earlier release is named in the list, and closes the gate")
+@test("an earlier release is named in the list, and closes the gate",
+      extended=True)
 def earlier(binary, home, released):
     if "rate-limit" in run(released, "operator", "-h").out:
         raise Skipped("the release has rate limits")
