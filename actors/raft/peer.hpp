@@ -202,7 +202,8 @@ struct raft_peer_state : raft_peer_parts {
   storage::quota_ledger ledger;
   std::string quota_server; // the name of the one with the lowest quota
   instant quota_due{};
-  modify_index reapable = 0; // the newest index at the previous poll
+  modify_index reapable = 0;    // the newest index at the previous poll
+  modify_index mesh_reaped = 0; // the services' index at `reap_mesh_indexes`
 
   // -- what is measured
   std::deque<proposed_entries> proposed; // and not committed yet; leader only

@@ -97,6 +97,21 @@ void reap_for_space(raft_peer_ptr self, const storage::state& current) {
     flush_soon(self);
 }
 
+// The names of deregistered mesh services would otherwise fill the quota for
+// good.
+void reap_mesh_for_space(raft_peer_ptr self, const storage::state& current) {
+  auto& state = self->state;
+  const std::uint64_t quota = state.readers->quota.lowest;
+  const auto changed = current.catalog.services_changed();
+  if (!state.leads || state.refused_save || changed == state.mesh_reaped ||
+      current.catalog.connect_index_bytes() <= quota / 16 ||
+      !append_own(state,
+                  model::reap_mesh_indexes{storage::newest_index(current)}))
+    return;
+  state.mesh_reaped = changed;
+  flush_soon(self);
+}
+
 error reject_for_quota(const raft_peer_state& state, std::uint64_t needed) {
   auto usage =
       describe_quota_use(state.ledger.used(), state.readers->quota.lowest) +
@@ -176,6 +191,7 @@ void watch_quota(raft_peer_ptr self) {
   if (!is_near_quota(used, shared.quota.lowest))
     shared.jobs.forget(quota_rejection_job);
   reap_for_space(self, *newest);
+  reap_mesh_for_space(self, *newest);
 }
 
 } // namespace praetor::actors

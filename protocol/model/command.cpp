@@ -148,7 +148,8 @@ void fields(Archive& a, T& x) {
   moment(a, upto);
 }
 
-template <class Archive, is_a<reap_tombstones> T>
+template <class Archive, class T>
+requires is_a<T, reap_tombstones> || is_a<T, reap_mesh_indexes>
 void fields(Archive& a, T& x) {
   auto& [upto] = x;
   a.number(upto);
@@ -317,6 +318,8 @@ constexpr auto command_table = [] {
       tagged<end_overdue>(53, {ungated, fenced, rare_request, untimed}),
       tagged<client_limit_set>(
           54, {client_limit_gate, unfenced, rare_request, untimed}),
+      tagged<reap_mesh_indexes>(
+          55, {client_limit_gate, unfenced, rare_request, untimed}),
   };
 }();
 

@@ -172,6 +172,13 @@ struct end_overdue {
   friend bool operator==(const end_overdue&, const end_overdue&) = default;
 };
 
+/// Forgets when services last changed that have no instance in the mesh any
+/// more. Queries for them then report the catalog's index, which is not lower.
+struct reap_mesh_indexes {
+  modify_index upto = 0;
+  bool operator==(const reap_mesh_indexes&) const = default;
+};
+
 /// Forgets the tombstones up to the index. Listings may then report an older
 /// index for a prefix, so the leader proposes this only after a long time.
 struct reap_tombstones {
@@ -300,12 +307,14 @@ struct enrollment_command {
   bool operator==(const enrollment_command&) const = default;
 };
 
-using any_command = std::variant<
-    kv_operation, transaction, catalog_register, catalog_deregister,
-    session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
-    query_remove, restore_part, restore_abort, coordinate_update, acl_change,
-    mesh_command, session_renew, end_overdue, keys_restore, journal_note,
-    migration_command, peering_command, enrollment_command, client_limit_set>;
+using any_command =
+    std::variant<kv_operation, transaction, catalog_register,
+                 catalog_deregister, session_create, session_destroy,
+                 reap_tombstones, autopilot_set, query_put, query_remove,
+                 restore_part, restore_abort, coordinate_update, acl_change,
+                 mesh_command, session_renew, end_overdue, keys_restore,
+                 journal_note, migration_command, peering_command,
+                 enrollment_command, client_limit_set, reap_mesh_indexes>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
@@ -318,9 +327,9 @@ concept among = (std::is_same_v<T, Kinds> || ...);
 /// no ACL rule short of full access permits them.
 template <class T>
 concept server_command =
-    among<T, reap_tombstones, restore_part, restore_abort, session_renew,
-          end_overdue, journal_note, migration_command, peering_command,
-          enrollment_command>;
+    among<T, reap_tombstones, reap_mesh_indexes, restore_part, restore_abort,
+          session_renew, end_overdue, journal_note, migration_command,
+          peering_command, enrollment_command>;
 
 std::string encode(const command& what);
 /// Appends the same bytes.

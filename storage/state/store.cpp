@@ -106,6 +106,10 @@ public:
       shard.reap_tombstones(command.upto);
   }
 
+  void operator()(const model::reap_mesh_indexes& command) {
+    on_.catalog.reap_connect_indexes(command.upto);
+  }
+
   void operator()(const model::autopilot_set& command) {
     using condition = model::autopilot_set::condition;
     auto& old = on_.autopilot;

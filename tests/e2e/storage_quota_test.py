@@ -124,6 +124,17 @@ def tombstones(binary, home):
     check(gauge(node, "used_bytes") <= QUOTA, "the quota is exceeded")
 
 
+@test("the names of deregistered mesh services give way to new data")
+def mesh_names(binary, home):
+    node = server(binary, home, config=SMALL)
+    for i in range(60):
+        until("space", lambda i=i: accepts(node, "/v1/catalog/register", {
+            "Node": "n", "Address": "127.0.0.9", "Service": {
+                "ID": "a", "Service": f"{i}{TEXT}",
+                "Connect": {"Native": True}}}))
+        node.put("/v1/catalog/deregister", {"Node": "n"})
+
+
 @test("data above the quota opens, and can be restored as a whole")
 def above(binary, home):
     node = server(binary, home)

@@ -427,6 +427,15 @@ void catalog_table::touch(modify_index at,
   }
 }
 
+void catalog_table::reap_connect_indexes(modify_index upto) {
+  const auto before = connect_changed_;
+  before.each("", [&](const std::string& target, modify_index changed) {
+    if (changed <= upto)
+      prune_connect_index(target);
+    return true;
+  });
+}
+
 void catalog_table::prune_connect_index(std::string_view target) {
   if (auto name = fold(target); !by_connect_.has_prefix(joined({name})))
     connect_changed_.erase(name);

@@ -150,6 +150,9 @@ public:
              model::change_set& changes);
   /// Drops the mesh index of a service, unless it has instances in the mesh.
   void prune_connect_index(std::string_view target);
+  /// Prunes all that have not changed after the index.
+  void reap_connect_indexes(modify_index upto);
+  std::uint64_t connect_index_bytes() const { return connect_changed_.bytes(); }
   /// Unknown nodes are skipped.
   void apply(modify_index at, const model::coordinate_update& command,
              model::change_set& changes);
