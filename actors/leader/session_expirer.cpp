@@ -176,7 +176,7 @@ void start_serial_write(session_expirer_ptr self, write_promise promise,
   auto done = [=](auto response) mutable {
     promise.deliver(std::move(response));
     auto& queue = self->state.serial_writes;
-    queue.pop_front();
+    queue.pop();
     if (!queue.empty())
       queue.front()();
   };
@@ -210,9 +210,12 @@ write_promise propose(session_expirer_ptr self, const proposal& given,
   if (!command) {
     respond(model::outcome{.failure = command.failure()});
   } else if (storage::needs_serial_check(*newest, command->what)) {
-    queue.emplace_back(
+    const bool was_idle = queue.empty();
+    const auto& by = command->when.by;
+    queue.push_back(
+        by ? client_of(by->accessor, by->address, by->node) : client_id{},
         [=] { start_serial_write(self, promise, given, origin...); });
-    if (queue.size() == 1)
+    if (was_idle)
       queue.front()();
   } else {
     submit_write(self, given, *std::move(command), respond, origin...);

@@ -4,6 +4,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/raft/ttl_clock_file.hpp"
 #include "actors/runtime/loop.hpp"
+#include "protocol/base/fair/fair_queue.hpp"
 
 #include <deque>
 #include <set>
@@ -82,7 +83,7 @@ struct session_expirer_state {
 
   /// Each starts one write; the first is in progress. Their senders wait, so
   /// the limits on connections bound the queue.
-  std::deque<std::function<void()>> serial_writes;
+  fair_queue<std::function<void()>> serial_writes;
 };
 
 using session_expirer_ptr =

@@ -202,13 +202,27 @@ void count_gossip_event(diagnostics_state& state, const pool_event& event) {
   }
 }
 
+void start_profiler(diagnostics_ptr self,
+                    const authorized<http::agent::profile>& call,
+                    const reply_callback& respond) {
+  auto lease = self->state.profilers.acquire(call.client());
+  if (!lease)
+    return respond(http::error_reply(
+        429,
+        std::to_string(profilers_max) +
+            " profiles are being collected, which is the limit; retry later"));
+  request(self, spawn_profiler(self->system()), at::call::value, call.request)
+      .then([respond,
+             lease](const http::rendered_ptr& profile) { respond(profile); },
+            respond_with_error(self, respond));
+}
+
 void get_profile(diagnostics_ptr self,
                  const authorized<http::agent::profile>& call,
                  const reply_callback& respond) {
   auto& context = *self->state.context;
   if (call.request.kind != http::agent::profile::kind_of::actors)
-    request(self, spawn_profiler(self->system()), at::call::value, call.request)
-        .then(respond, respond_with_error(self, respond));
+    start_profiler(self, call, respond);
   else if (call.request.as_text)
     respond(http::render_actor_table(collect_actor_usage(context)));
   else

@@ -15,6 +15,9 @@
 
 namespace praetor::actors {
 
+/// Each profiler has a thread.
+inline constexpr std::size_t profilers_max = 8;
+
 /// How often gauges are pushed to statsd and similar sinks (Consul's value).
 inline constexpr span gauges_interval = std::chrono::seconds(1);
 
@@ -51,6 +54,7 @@ struct diagnostics_state {
   gossip::member_incidents incidents;
   std::unique_ptr<health_monitor> monitor;
   usage_reporter usage;
+  fair_quota profilers{profilers_max};
 };
 
 using diagnostics_ptr = io::pinned_ptr<diagnostics_actor, diagnostics_state>;
