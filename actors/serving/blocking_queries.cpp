@@ -185,8 +185,10 @@ bool has_answer(blocking_queries_ptr self, group* one) {
         readers.answer(*one->asked, *one->at, [=] { return one->client; });
   if (one->answer)
     return true;
+  // The group stays busy, but retains no overwritten data while it waits.
+  static const auto empty_state = std::make_shared<const storage::state>();
   readers.answer_later(
-      self, one->asked, one->at,
+      self, one->asked, std::exchange(one->at, empty_state),
       [=](const http::rendered_ptr& made) {
         one->answer = made;
         self->state.to_tell.push_back(one);

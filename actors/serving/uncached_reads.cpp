@@ -13,7 +13,8 @@ namespace {
 
 using query_action_ptr = std::shared_ptr<const http::query_action>;
 
-// `token` must be valid, or empty.
+// `token` must be valid, or empty. The job must take its state when it starts,
+// or it would retain all that is overwritten while it is queued.
 void run_for_request(const open_request& call, const serving_parts& with,
                      const std::string& token, long_read job,
                      on_reply<http::rendered_ptr> done) {
@@ -116,9 +117,9 @@ struct query_execution {
               if_awaited<model::query_found>(call, done), answer_failure(call));
   }
 
-  void look_up_on_pool(const state_ptr& state,
-                       const model::prepared_query& query,
+  void look_up_on_pool(const model::prepared_query& query,
                        const model::read_query& instances) const {
+    auto source = with->readers->snapshots();
     auto who = rights_of(*with, query.token.empty() ? action->options.token
                                                     : query.token);
     if (!who)
@@ -128,20 +129,24 @@ struct query_execution {
     auto run = [=, form = action,
                 seed = with->chance.next()](const cancel_check&) {
       prng chance(seed);
+      auto state = source->newest();
       query_asker asker{*state, chance, {}, form->options.token};
       if (*who)
         asker.rights_of = [&](const std::string&) { return who; };
       *found = execute(asker, query, form->run);
       return http::empty_reply(200);
     };
-    offload(
-        {.run = run, .size = [=] { return size_of_read(*state, instances); }},
-        [*this, found](const http::rendered_ptr& outcome) {
-          if (outcome->status == 200)
-            on_lookup(std::move(*found));
-          else
-            respond(outcome);
-        });
+    offload({.run = run,
+             .size =
+                 [=] {
+                   return size_of_read(*source->newest().shared(), instances);
+                 }},
+            [*this, found](const http::rendered_ptr& outcome) {
+              if (outcome->status == 200)
+                on_lookup(std::move(*found));
+              else
+                respond(outcome);
+            });
   }
 
   void start() const {
@@ -157,7 +162,7 @@ struct query_execution {
     instances.name = query->wanted.service;
     instances.peer = query->wanted.peer;
     if (storage::takes_long(*newest, instances))
-      return look_up_on_pool(newest.shared(), *query, instances);
+      return look_up_on_pool(*query, instances);
     on_lookup(execute(asker_of(*with, *newest, action->options.token),
                       *std::move(query), action->run));
   }
@@ -180,14 +185,14 @@ void serve_transaction(const open_request& call, const serving_parts& with,
     return respond(
         with.readers->count(encode_transaction(read, *newest, *who),
                             [&] { return call.client(read.options.token); }));
-  const state_ptr state = std::move(newest).shared();
+  auto source = with.readers->snapshots();
   auto shared = std::make_shared<const http::transaction_read>(std::move(read));
   auto run = [=](const cancel_check&) {
-    return encode_transaction(*shared, *state, *who);
+    return encode_transaction(*shared, *source->newest().shared(), *who);
   };
   auto size = [=] {
     return size_by([&](std::size_t factor) {
-      return reads_many_keys(*state, shared->what, factor);
+      return reads_many_keys(*source->newest().shared(), shared->what, factor);
     });
   };
   run_for_request(call, with, shared->options.token, {run, size}, respond);

@@ -131,12 +131,17 @@ void response_cache::answer_later(
     return done(no);
   auto version = version_of(*asked, *state);
   auto key = key_of(*asked, from);
+  auto source = snapshots();
   long_read job{
       .run =
           [=](const cancel_check& is_canceled) {
-            return encode_read(*asked, *state, from, is_canceled);
+            return encode_read(*asked, *source->newest().shared(), from,
+                               is_canceled);
           },
-      .size = [=] { return size_of_read(*state, asked->query); },
+      .size =
+          [=] {
+            return size_of_read(*source->newest().shared(), asked->query);
+          },
       .key = key.empty() ? "" : "read " + std::to_string(version) + ' ' + key,
       .is_reusable = !key.empty(),
       .client = client,

@@ -96,7 +96,8 @@ public:
   /// does.
   void leave_long_to(long_reader_actor slow) { slow_ = std::move(slow); }
   /// Calls `done` with the answer in a later turn of that actor, which has to
-  /// be one of this thread; with a refusal at once.
+  /// be one of this thread; with a refusal at once. The job reads the state
+  /// that is newest when it starts, so a queue retains no overwritten data.
   void answer_later(caf::scheduled_actor* self,
                     std::shared_ptr<const http::read_action> asked,
                     state_ptr state,

@@ -160,5 +160,18 @@ TEST_CASE_FIXTURE(long_fixture,
   CHECK(statuses == std::vector{503});
 }
 
+TEST_CASE_FIXTURE(long_fixture, "a queued read does not retain its state") {
+  raft.set_key("k/a", "v");
+  http::rendered_ptr response;
+  world.inside(client, [&] {
+    auto state = std::make_shared<const storage::state>();
+    cache.answer_later(self, asks("k/"), state,
+                       [&](auto& encoded) { response = encoded; });
+    CHECK(state.use_count() == 1);
+  });
+  REQUIRE(response);
+  CHECK(response->status == 200);
+}
+
 } // namespace long_reader_test
 } // namespace praetor::actors
