@@ -1,5 +1,6 @@
 #include "actors/dns/dns_clients.hpp"
 
+#include "actors/runtime/client_turns.hpp"
 #include "actors/serving/clients/accounting.hpp"
 #include "actors/serving/clients/throttle.hpp"
 #include "dns/recursion.hpp"
@@ -35,10 +36,8 @@ bool throttle_dns_query(dns_responder_ptr self, const dns_question& question,
   return limit != nullptr;
 }
 
-} // namespace
-
-void admit_dns_query(dns_responder_ptr self, const dns_question& question,
-                     void (*answer)(dns_responder_ptr, const dns_question&)) {
+void run_dns_query(dns_responder_ptr self, const dns_question& question,
+                   void (*answer)(dns_responder_ptr, const dns_question&)) {
   auto& state = self->state;
   const auto* with = state.help.serving;
   if (with == nullptr) {
@@ -60,6 +59,25 @@ void admit_dns_query(dns_responder_ptr self, const dns_question& question,
   else
     answer(self, question);
   with->usage->charge(key).dns_queries += state.has_forwarded ? 0 : 1;
+}
+
+} // namespace
+
+// A response with thousands of records takes milliseconds.
+void admit_dns_query(dns_responder_ptr self, const dns_question& question,
+                     void (*answer)(dns_responder_ptr, const dns_question&)) {
+  if (!io::is_contended()) {
+    run_dns_query(self, question, answer);
+  } else if (auto lease = self->state.queued.acquire(
+                 question.client, request_units(question.packet->size()))) {
+    io::await_turn(self, question.client, [self, question, answer, lease] {
+      run_dns_query(self, question, answer);
+    });
+  } else if (auto failure = dns::server_failure(
+                 *question.packet, self->state.rules->has_recursors);
+             !failure.empty()) {
+    question.from->send(std::move(failure));
+  }
 }
 
 } // namespace praetor::actors

@@ -9,6 +9,7 @@
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/prepared_queries.hpp"
+#include "actors/transport/state_index.hpp"
 #include "dns/recursion.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/ascii.hpp"
@@ -155,6 +156,27 @@ void send_failure(const dns_responder_state& state,
       dns::server_failure(*question.packet, rules->has_recursors));
 }
 
+// A response over TCP can be 16 times as large as one over UDP.
+quota_lease acquire_forward(dns_responder_state& state,
+                            const dns_question& question) {
+  const std::size_t weight = question.via == dns::transport::tcp ? 16 : 1;
+  return state.forwards.acquire(
+      question.client,
+      std::max(weight, request_units(question.packet->size())));
+}
+
+// The client matters only in a backlog, so ordinary queries omit it.
+remote_question forwarded_query(const dns_responder_state& state,
+                                const dns_question& question,
+                                const dns::settings& rules) {
+  constexpr std::size_t backlog_min = 128;
+  remote_question query{*question.packet, question.via, rules,
+                        token_for(state, question)};
+  if (state.forwards.used() >= backlog_min)
+    set_dns_client(query, question.client);
+  return query;
+}
+
 // Forwards a query outside our domain, and the reply as it comes.
 void recurse(dns_responder_ptr self, const pending_ptr& job) {
   cancel_timing(job->from);
@@ -182,12 +204,14 @@ void send_host_query(dns_responder_ptr self, const pending& job,
                      const std::function<void(std::string)>& done) {
   auto& state = self->state;
   if (!query.datacenter.empty()) {
-    if (!state.help.datacenters || is_foreign(job, state))
+    auto lease = acquire_forward(state, job.from);
+    if (!state.help.datacenters || is_foreign(job, state) || !lease)
       return done({});
     request(self, state.help.datacenters, at::resolve::value, query.datacenter,
             remote_question{query.packet, job.from.via, *job.rules,
                             token_for(state, job.from)})
-        .then([done](const remote_packet& response) { done(response.bytes); },
+        .then([done,
+               lease](const remote_packet& response) { done(response.bytes); },
               [done](caf::error&) { done({}); });
     return;
   }
@@ -288,11 +312,13 @@ void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
   }
   if (!state.help.datacenters || is_foreign(*job, state))
     return;
+  auto lease = acquire_forward(state, job->from);
+  if (!lease)
+    return send_failure(state, job->from);
   request(self, state.help.datacenters, at::resolve::value, where,
-          remote_question{*job->from.packet, job->from.via, *job->rules,
-                          token_for(state, job->from)})
+          forwarded_query(state, job->from, *job->rules))
       .then(
-          [=](const remote_packet& given) {
+          [self, job, lease](const remote_packet& given) {
             if (given.bytes.empty())
               send_failure(self->state, job->from);
             else
@@ -342,14 +368,12 @@ void take_packet(dns_responder_state& state, const dns_question& question,
 void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
                 const dns_question& question) {
   auto& state = self->state;
-  auto lease = state.forwards.acquire(question.client,
-                                      request_units(question.packet->size()));
+  auto lease = acquire_forward(state, question);
   if (!lease)
     return send_failure(state, question);
   state.has_forwarded = true;
   request(self, by, at::resolve::value,
-          remote_question{*question.packet, question.via, *state.rules,
-                          token_for(state, question)})
+          forwarded_query(state, question, *state.rules))
       .then(
           [self, question, lease](const remote_packet& given) {
             take_packet(self->state, question, given.bytes);

@@ -103,6 +103,9 @@ struct dns_helpers {
 /// requests, so that a flood of datagrams does not displace those of HTTP.
 inline constexpr std::size_t dns_forwards_max = 32'768;
 
+/// Queries that wait for their client's turn on a contended loop.
+inline constexpr std::size_t dns_queued_max = 4096;
+
 /// Answers DNS queries: one packet in, at most one out.
 struct dns_responder_state {
   dns_responder_state() = default;
@@ -114,6 +117,7 @@ struct dns_responder_state {
   dns_cache cache;
   fair_quota recursions{dns_recursions_max};
   fair_quota forwards{dns_forwards_max};
+  fair_quota queued{dns_queued_max};
   bool has_forwarded = false; // the latest query, which a server then counts
 };
 

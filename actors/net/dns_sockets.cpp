@@ -21,6 +21,8 @@ constexpr std::size_t datagram_bytes = 64 * 1024;
 constexpr std::size_t stream_read_bytes = 4096;
 // Calls in one turn of the loop: a flood does not starve other sockets.
 constexpr int reads_per_turn_max = 2;
+// More than one read of a TCP client, or such clients could starve UDP.
+constexpr std::size_t datagram_backlog_max = 256;
 constexpr std::size_t frame_head = 2;
 
 // The responder, which runs on the loop of the sockets.
@@ -35,7 +37,9 @@ public:
 
   /// Whether earlier questions still wait. Then no more are read, because those
   /// of a flood would fill memory.
-  bool is_behind() const { return load_->waiting() > 0; }
+  bool is_behind(std::size_t backlog_max = 0) const {
+    return load_->waiting() > backlog_max;
+  }
 
   void ask(dns_question question) const {
     tell(responder_, at::received::value, std::move(question));
@@ -240,7 +244,9 @@ private:
   };
 
   void read() {
-    for (int i = 0; i < reads_per_turn_max && !answerer_.is_behind(); ++i) {
+    for (int i = 0;
+         i < reads_per_turn_max && !answerer_.is_behind(datagram_backlog_max);
+         ++i) {
       for (std::size_t at = 0; at < datagrams_at_once; ++at)
         make_room(at);
       int count = ::recvmmsg(socket_, messages_.data(), datagrams_at_once,
@@ -351,6 +357,9 @@ private:
   }
 
   void on_ready(std::uint32_t events) override {
+    // Nobody would receive the responses to the queries that are still unread.
+    if ((events & (EPOLLERR | EPOLLHUP)) != 0)
+      return end();
     if (answerer_.is_behind())
       events &= ~std::uint32_t{EPOLLIN};
     if (events != 0)

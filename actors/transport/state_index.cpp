@@ -11,8 +11,9 @@ namespace {
 constexpr std::string_view min_index_header = "X-Praetor-Min-Index";
 constexpr std::string_view state_index_header = "X-Praetor-State-Index";
 
-// A key of `service_ttl` that matches no service, as in `dns::pack_options`.
+// Keys of `service_ttl` that match no service, as in `dns::pack_options`.
 constexpr const char* min_index_key = "MIN INDEX";
+constexpr const char* dns_client_key = "DNS CLIENT";
 
 // No DNS response begins like this, because its third byte has the QR bit.
 constexpr std::string_view state_index_marker{"\0\0\0", 3};
@@ -61,6 +62,17 @@ std::optional<modify_index> take_min_index(dns::settings& rules) {
   if (!entry)
     return std::nullopt;
   return static_cast<modify_index>(entry.mapped().count());
+}
+
+void set_dns_client(remote_question& question, client_id client) {
+  question.rules.service_ttl[dns_client_key] =
+      span(static_cast<std::uint32_t>(client));
+}
+
+client_id take_dns_client(dns::settings& rules) {
+  auto entry = rules.service_ttl.extract(dns_client_key);
+  return client_at(entry ? std::to_string(entry.mapped().count()) : "",
+                   rules.node_name);
 }
 
 void set_state_index(remote_reply& reply, modify_index index) {

@@ -21,6 +21,12 @@ std::optional<modify_index> min_index_of(const remote_request& request);
 /// Also removes it, because it means nothing in another datacenter.
 std::optional<modify_index> take_min_index(dns::settings& rules);
 
+/// The sender of a DNS query travels in the same way, so that a server can let
+/// the clients of one agent take turns.
+void set_dns_client(remote_question& question, client_id client);
+/// Without a sender, all queries of the node belong to one client.
+client_id take_dns_client(dns::settings& rules);
+
 void set_state_index(remote_reply& reply, modify_index index);
 void set_state_index(remote_packet& reply, modify_index index);
 /// These leave the response as its client is to get it.

@@ -76,6 +76,7 @@ resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded) {
   question.packet = std::make_shared<const std::string>(forwarded.packet);
   question.via = forwarded.via;
   question.from = port;
+  question.client = take_dns_client(*rules);
   question.rules = std::move(rules);
   question.token = forwarded.token;
   if (served_index(source) >= min_index.value_or(0)) {
