@@ -8,9 +8,11 @@
 #include "dns/answer.hpp"
 #include "http/read_options.hpp"
 #include "http/route_policy.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -87,6 +89,18 @@ inline const http::route_policy& policy_of(const remote_request& request) {
     return *request.policy;
   const std::string_view target = request.target;
   return *http::find_route(target.substr(0, target.find('?'))).policy;
+}
+
+inline std::string_view forwarded_header(const remote_request& request,
+                                         std::string_view name) {
+  auto found = std::ranges::find(request.headers, name, &http::header::name);
+  return found == request.headers.end() ? std::string_view() : found->value;
+}
+
+/// The token is not verified.
+inline client_id claimed_client(const remote_request& request) {
+  return client_of(forwarded_header(request, "X-Consul-Token"),
+                   forwarded_header(request, client_header));
 }
 
 inline bool is_read(const remote_request& request) {

@@ -163,9 +163,10 @@ void send_on(leader_client_ptr self, Atom kind,
               return;
             if constexpr (std::is_same_v<Question, remote_request>) {
               self->state.forwarded.erase(job->what.ticket);
-              complete_reply(self, whom, given, [=](const remote_reply& all) {
-                relay_reply(self->state, *job, all);
-              });
+              complete_reply(self, whom, job->what, given,
+                             [=](const remote_reply& all) {
+                               relay_reply(self->state, *job, all);
+                             });
             } else {
               relay_reply(self->state, *job, given);
             }

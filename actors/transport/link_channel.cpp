@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/remote.hpp"
+#include "actors/transport/queue_reserve.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -69,7 +70,7 @@ private:
   // something.
   void append(std::vector<char>& out, const frame_header& header,
               const caf::type_erased_tuple& what) {
-    status ok = *gauge_ < queue_max_
+    status ok = *gauge_ < (is_large_reply(what) ? 1 : 2) * queue_max_
                     ? append_frame(core_->system, out, header, what)
                     : fail(errc::unavailable, "the queue is full");
     if (ok)
@@ -95,15 +96,6 @@ private:
   std::size_t queue_max_;
   std::shared_ptr<outbox> box_;
 };
-
-// Renewals have a reserve in the queue, so that large writes cost no locks.
-bool renews_session(const caf::type_erased_tuple& message) {
-  if (message.match_elements<caf::atom_value, remote_request>())
-    return policy_of(message.get_as<remote_request>(1))
-        .has(http::trait::renewal);
-  return !message.empty() && message.match_element<caf::atom_value>(0) &&
-         message.get_as<caf::atom_value>(0) == at::renew::value;
-}
 
 template <class T, class... Ts>
 caf::strong_actor_ptr make(caf::actor_system& system, Ts&&... xs) {

@@ -1,5 +1,6 @@
 #include "actors/transport/reply_parts.hpp"
 
+#include "actors/base/client_memory.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
 #include <algorithm>
@@ -28,6 +29,9 @@ struct fetch {
   rpc_server_actor from;
   remote_reply whole;
   std::function<void(const remote_reply&)> done;
+  client_id client;
+  // An eviction takes effect when the next part arrives.
+  memory_charge charge{client_memory(), memory_use::request, [] {}};
 };
 
 void lose(fetch& job, std::string why) {
@@ -38,6 +42,8 @@ void lose(fetch& job, std::string why) {
 
 void fetch_next(caf::scheduled_actor* self, const std::shared_ptr<fetch>& job,
                 const std::string& id) {
+  if (!job->charge.update({job->client, job->whole.body.size()}))
+    return lose(*job, client_memory_text);
   remote_request next;
   next.method = "GET";
   next.target = std::string(rest_target) + id;
@@ -52,6 +58,7 @@ void fetch_next(caf::scheduled_actor* self, const std::shared_ptr<fetch>& job,
             auto part = given;
             if (auto more = take_rest(part); !more.empty())
               return fetch_next(self, job, more);
+            job->charge = {};
             job->done(job->whole);
           },
           [=](caf::error&) {
@@ -111,14 +118,15 @@ bool reply_rests::expire(instant now) {
 }
 
 void complete_reply(caf::scheduled_actor* self, const rpc_server_actor& from,
-                    const remote_reply& given,
+                    const remote_request& request, const remote_reply& given,
                     std::function<void(const remote_reply&)> done) {
   // Most replies are whole, and are not copied.
   bool is_part = std::any_of(given.headers.begin(), given.headers.end(),
                              [](auto& one) { return one.name == rest_header; });
   if (!is_part)
     return done(given);
-  auto job = std::make_shared<fetch>(fetch{from, given, std::move(done)});
+  auto job = std::make_shared<fetch>(
+      fetch{from, given, std::move(done), claimed_client(request)});
   auto id = take_rest(job->whole);
   fetch_next(self, job, id);
 }

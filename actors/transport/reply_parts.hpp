@@ -54,9 +54,9 @@ private:
 };
 
 /// Fetches what is missing of the reply from the server that gave it, and calls
-/// `done` with all of it.
+/// `done` with all of it. The parts are charged to the request's client.
 void complete_reply(caf::scheduled_actor* self, const rpc_server_actor& from,
-                    const remote_reply& given,
+                    const remote_request& request, const remote_reply& given,
                     std::function<void(const remote_reply&)> done);
 
 } // namespace praetor::actors

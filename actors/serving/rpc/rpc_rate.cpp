@@ -8,17 +8,6 @@ namespace {
 // Far more than the workloads of one host.
 constexpr std::size_t verified_tokens_max = 4096;
 
-std::string_view forwarded_header(const remote_request& request,
-                                  std::string_view name) {
-  auto found = std::ranges::find(request.headers, name, &http::header::name);
-  return found == request.headers.end() ? std::string_view() : found->value;
-}
-
-client_id claimed_client(const remote_request& request) {
-  return client_of(forwarded_header(request, "X-Consul-Token"),
-                   forwarded_header(request, client_header));
-}
-
 // Writes and the shared reads of the catalog and of keys fail with an unknown
 // token. A login does not, nor do reads such as /v1/status/leader.
 bool needs_existing_token(const remote_request& request) {

@@ -252,7 +252,7 @@ void send_call(server_client_ptr self, read_batch::group group) {
               // behind, or the request was withdrawn.
               if (reply.failure.code == errc::no_leader)
                 return hold_refused(self, job, reply.failure);
-              complete_reply(self, receiver, reply, finish);
+              complete_reply(self, receiver, rpc->request, reply, finish);
             },
             at::call::value, request);
       },

@@ -1,5 +1,6 @@
 #include "actors/serving/rpc/server_client.hpp"
 
+#include "actors/base/client_memory.hpp"
 #include "tests/unit/actors/portal_world.hpp"
 #include "tests/unit/dns/packets.hpp"
 
@@ -47,7 +48,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture, "a reply that is too long for a frame "
   auto* self = caf::actor_cast<caf::scheduled_actor*>(client);
   auto complete = [&] {
     world.inside(client, [&] {
-      complete_reply(self, there, first, [&](auto& all) { got = all; });
+      complete_reply(self, there, asked, first, [&](auto& all) { got = all; });
     });
   };
   complete();
@@ -57,6 +58,10 @@ TEST_CASE_FIXTURE(rpc_server_fixture, "a reply that is too long for a frame "
   complete(); // all of it was fetched
   CHECK(got->failure.code == errc::unavailable);
   first = *world.ask<remote_reply>(there, at::call::value, asked)->value;
+  client_memory().set_limits({.total_bytes = 2 * body_part_bytes});
+  complete();
+  client_memory().set_limits({});
+  CHECK(got->failure.text == client_memory_text);
   world.pass(rest_kept_for + rest_kept_for);
   CHECK(world.time.timers() == 0);
   complete();
