@@ -242,13 +242,42 @@ void remove_feed_reader(proxy_feeds_ptr self, const feed_wishes& wishes,
   }
 }
 
+// A gateway has thousands of queries, and a loop may run one message after each
+// of its sockets. A long backlog is worked off faster, which bounds its memory.
+void apply_wishes(proxy_feeds_ptr self) {
+  constexpr std::size_t queries_per_message = 64;
+  constexpr std::size_t backlog_max = 256;
+  auto& backlog = self->state.backlog;
+  auto& position = self->state.backlog_position;
+  for (std::size_t count = 0; !backlog.empty(); ++count) {
+    if (count >= queries_per_message && backlog.size() <= backlog_max)
+      return;
+    const auto& wishes = backlog.front();
+    const auto index = position++;
+    if (index < wishes.begun.size()) {
+      add_feed_reader(self, wishes, wishes.begun[index]);
+    } else if (index < wishes.begun.size() + wishes.ended.size()) {
+      remove_feed_reader(self, wishes,
+                         wishes.ended[index - wishes.begun.size()]);
+    } else {
+      backlog.pop_front();
+      position = 0;
+    }
+  }
+}
+
+void work_off_backlog(proxy_feeds_ptr self) {
+  apply_wishes(self);
+  if (!self->state.backlog.empty())
+    io::make_continuation(self, [self] { work_off_backlog(self); })();
+}
+
 void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
   if (!given.checked.empty())
     begin_check(self, given);
-  for (auto& question : given.begun)
-    add_feed_reader(self, given, question);
-  for (auto& question : given.ended)
-    remove_feed_reader(self, given, question);
+  self->state.backlog.push_back(given);
+  if (self->state.backlog.size() == 1)
+    work_off_backlog(self);
 }
 
 } // namespace

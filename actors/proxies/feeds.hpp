@@ -89,6 +89,8 @@ struct proxy_feeds_state {
   std::map<std::uint64_t, feed*> by_number;
   /// The feeds that wait for their first query, by number.
   std::map<client_id, std::deque<std::uint64_t>> starting;
+  std::deque<feed_wishes> backlog;
+  std::size_t backlog_position = 0; // in the queries of its first element
   std::uint64_t next_number = 1;
 };
 

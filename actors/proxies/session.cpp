@@ -231,8 +231,15 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
                   ? configure_proxy(all, one.client)
                   : configure_client(all, one.told.names(xds::kind::listener));
   auto round = one.known.conclude();
+  // An evicted stream is about to end, so its new queries need not start.
+  if (!update_charge(one, client_of_stream(self->state, one))) {
+    std::ranges::sort(round.begun);
+    auto queries = std::exchange(one.known, {}).questions();
+    std::ranges::set_difference(queries, round.begun,
+                                std::back_inserter(round.ended));
+    return wish(self, call, {}, std::move(round.ended));
+  }
   wish(self, call, std::move(round.begun), std::move(round.ended));
-  update_charge(one, client_of_stream(self->state, one));
   if (round.refusal)
     return end_call(self, call, *round.refusal);
   if (!made && made.failure().code == errc::bad_input)
