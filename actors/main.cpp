@@ -3,6 +3,7 @@
 
 #include "actors/base/crash.hpp"
 #include "actors/base/descriptors.hpp"
+#include "actors/base/host_limits.hpp"
 #include "actors/base/log_file.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/service_manager.hpp"
@@ -298,6 +299,17 @@ void tune_allocator_for_raft() {
     ::mallopt(M_ARENA_MAX, arenas_max);
 }
 
+// Each thread's heap stays at its peak size, so large responses would occupy
+// several times their limit. Mapping them costs page faults, which a host with
+// enough memory need not pay.
+void map_large_blocks_if_memory_is_scarce() {
+  constexpr std::uint64_t ample_bytes = 2ULL << 30;
+  if (usable_memory() > ample_bytes)
+    return;
+  ::mallopt(M_MMAP_THRESHOLD, 256 << 10);
+  ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
+}
+
 int run_agent(const arguments& args, const http::cli::product& self) {
   if (auto ok = events.open(); !ok)
     return fail_start(ok.failure().text);
@@ -321,6 +333,7 @@ int run_agent(const arguments& args, const http::cli::product& self) {
                       few_descriptors(descriptors_max(), 0));
   if (config->server)
     tune_allocator_for_raft();
+  map_large_blocks_if_memory_is_scarce();
   auto hub = std::make_shared<log_hub>();
   if (auto ok = start_log(make_log_options(config->log), hub); !ok)
     return fail_start("Failed to setup logging: " + ok.failure().text);
