@@ -68,12 +68,13 @@ void charge_session(http_session_state& session) {
                        is_ordinary ? 0 : bytes, is_arriving && !is_ordinary);
 }
 
-// The steps of a snapshot and the callers of `own_api` have their own pace.
+// A snapshot in transfer and the callers of `own_api` have their own pace.
 bool must_wait(http_session_state& session) {
   const auto& active = session.active();
+  const bool is_transfer = active.snapshot && (active.snapshot->offset > 0 ||
+                                               !active.snapshot->id.empty());
   return (io::is_contended() || window_bytes(*active.request) > 0) &&
-         !active.has_turn && !active.snapshot &&
-         !session.stream->is_in_process();
+         !active.has_turn && !is_transfer && !session.stream->is_in_process();
 }
 
 void wait_for_turn(const open_request& call, http_session_state& session,
@@ -109,9 +110,10 @@ void cancel_active_request(http_session_ptr self) {
     self->send(services.watches, at::unwatch::value, watcher_actor{self},
                state.request_id);
   if (auto* forwarded = stage_if<request_stage::forwarded>(state.activity)) {
-    if (forwarded->via == forward_relay::datacenter_router)
+    using relay = request_stage::forwarded::relay;
+    if (forwarded->via == relay::datacenter_router)
       self->send(services.datacenters, at::unwatch::value, forwarded->ticket);
-    else if (forwarded->via == forward_relay::agent_cache)
+    else if (forwarded->via == relay::agent_cache)
       cancel_view_request(services, forwarded->ticket);
     else
       self->send(services.cluster, at::unwatch::value, forwarded->ticket);

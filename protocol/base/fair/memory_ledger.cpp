@@ -10,7 +10,7 @@
 #include <utility>
 
 namespace praetor {
-namespace {
+namespace ledger_detail {
 
 constexpr std::size_t evictable_uses = 3;
 
@@ -56,7 +56,9 @@ eviction_tier tier_of(const memory_holding& holding) {
 // The lowest is evicted first.
 using eviction_rank = std::pair<eviction_tier, std::int64_t>;
 
-} // namespace
+} // namespace ledger_detail
+
+using namespace ledger_detail;
 
 struct memory_ledger::entry {
   entry(books& ledger, memory_use use, memory_charge::evictor evict)
