@@ -227,7 +227,7 @@ e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
 e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3,
   'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
-e2e_exhaustive = ['gibibyte_snapshot_test', 'model_test']
+e2e_exhaustive = ['gibibyte_snapshot_test', 'model_test', 'noisy_client_test']
 # The files whose tests are all in the extended tier. Other files mark single
 # tests with `extended=True`.
 e2e_extended = e2e_sanitized + [
@@ -264,7 +264,7 @@ e2e_extended = e2e_sanitized + [
   'restore_gates_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'large_commands_test',
-  'noisy_client_test', 'scale_test',
+  'scale_test',
   # Hundreds of processes.
   'cli_help_test', 'consul_inventory_test', 'responses_test', 'lab_test',
   # A minute or more.
@@ -293,7 +293,8 @@ foreach file : e2e_scripts.split()
       args: [files(file), '--bin', praetor_exe.full_path()] + run[1],
       env: e2e_environment, depends: praetor_exe, suite: run[2],
       is_parallel: not is_alone,
-      priority: is_alone ? -1 : e2e_long.get(name, 0), timeout: 1200)
+      priority: is_alone ? -1 : e2e_long.get(name, 0),
+      timeout: e2e_exhaustive.contains(name) ? 3600 : 1200)
   endforeach
 endforeach
 

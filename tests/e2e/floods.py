@@ -71,12 +71,14 @@ def grpc_calls(path, token, messages, metadata=(), count=16):
 
 class Flood(contextlib.AbstractContextManager):
     """Each connection sends `payload(number)`, again and again unless it is
-    gRPC. A connection that the agent closes is replaced."""
+    gRPC. A connection that the agent closes is replaced. `reads` says in turn
+    whether a connection reads its responses."""
 
     def __init__(self, node, payload, reads, port=HTTP_PORT):
         self.target, self.payload = (node.address, port), payload
         self.repeats = port != GRPC_PORT
-        self.input_events = select.EPOLLIN if reads else 0
+        self.input_events = itertools.cycle(
+            select.EPOLLIN if is_reader else 0 for is_reader in reads)
         self.source = random_address()
         self.numbers = itertools.count()
         self.connections = {}
@@ -99,18 +101,21 @@ class Flood(contextlib.AbstractContextManager):
         connection.bind((self.source, 0))
         connection.setblocking(False)
         connection.connect_ex(self.target)
-        self.connections[connection.fileno()] = [connection, b""]
-        poll.register(connection, select.EPOLLOUT | self.input_events)
+        input_events = next(self.input_events)
+        self.connections[connection.fileno()] = [
+            connection, b"", input_events,
+            itertools.count(next(self.numbers), 1 << 20)]
+        poll.register(connection, select.EPOLLOUT | input_events)
 
     def exchange(self, poll, state, events):
-        connection, unsent = state
+        connection, unsent, input_events, numbers = state
         if events & ~select.EPOLLOUT and not connection.recv(1 << 17):
             raise ConnectionResetError
         if events & select.EPOLLOUT:
-            unsent = unsent or memoryview(self.payload(next(self.numbers)))
+            unsent = unsent or memoryview(self.payload(next(numbers)))
             state[1] = unsent[connection.send(unsent):]
             if not state[1] and not self.repeats:
-                poll.modify(connection, self.input_events)
+                poll.modify(connection, input_events)
 
     def run(self):
         poll = select.epoll()
@@ -157,7 +162,7 @@ class Neighbour:
     def endure(self, what, seconds):
         """Goes on while the memory of an agent grows, for at most 10 s."""
         began = grew = time.monotonic()
-        highest = sum(agent.rss() for agent in self.agents)
+        highest = 0
 
         def has_settled():
             nonlocal highest, grew
@@ -173,13 +178,14 @@ class Neighbour:
             until("the memory settles", has_settled)
         except (AssertionError, OSError) as failure:
             self.failures.append(f"{what[:100]}: {failure}")
+            print(" ", self.failures[-1], flush=True)
         for agent in self.agents:
             check(agent.process.poll() is None,
                   f"{what[:100]}: the agent exited: {agent.log()[-2500:]}")
 
     def endure_floods(self, what, payload, seconds, port=HTTP_PORT):
         for reads in True, False:
-            with Flood(self.node, payload, reads, port):
+            with Flood(self.node, payload, [reads], port):
                 self.endure(f"{'read' if reads else 'unread'} {what}", seconds)
 
     def conclude(self):

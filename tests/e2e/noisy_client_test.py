@@ -6,6 +6,7 @@ agents have a memory cap, and must serve a neighbour within an extra second."""
 import functools
 import itertools
 import json
+import random
 import resource
 import socket
 import time
@@ -22,6 +23,7 @@ from costly_requests import (
 from floods import (
     EMPTY_METADATA,
     GRPC_PORT,
+    Flood,
     Neighbour,
     grpc_calls,
     http_request,
@@ -67,8 +69,8 @@ def neighbour_at(site, node):
 
 
 def costly_forms(method, path, body, token):
-    """Reads differ, so that they share no response. Every other request is as
-    large as it may be, and blocks if it can."""
+    """Reads differ, so that they share no response. On every other
+    connection, a request is as large as it may be, and blocks if it can."""
     path += "&" if "?" in path else "?"
     padding = json.dumps({"Checks": FLOOD}, separators=(",", ":"))
 
@@ -91,8 +93,9 @@ def flood_routes(way_number, binary, home):
     for row in reversed(rows.values()):
         records = Records(site, way)
         method, path = records.fill(row.request).split()
-        neighbour.endure_floods(row.request, costly_forms(
-            method, path, records.fill(row.body), token), 0.1)
+        payload = costly_forms(method, path, records.fill(row.body), token)
+        with Flood(way.entry, payload, [True, True, False, False]):
+            neighbour.endure(row.request, 0.2)
     for path in "/v1/kv/guarded/0", "/v1/kv/?recurse", "/v1/agent/checks":
         neighbour.endure_floods(path, costly_forms("GET", path, "", token), 1)
     neighbour.conclude()
@@ -125,6 +128,23 @@ def flood_scenario(requests, binary):
 for scenario in SCENARIOS:
     test(f"the costliest request with {scenario.__name__.replace('_', ' ')}")(
         functools.partial(flood_scenario, scenario))
+
+
+@test("large reads and writes together on a full server")
+def full_server(binary, home):
+    node = Node(binary, "-server", "-bootstrap", data_dir=home, limits=CAP,
+                config=SETTINGS).start()
+    neighbour = Neighbour(node, token_for(node, "neighbour")["SecretID"])
+
+    def payload(number):
+        key = random.randrange(300)
+        if number % 2:
+            return http_request("GET", f"/v1/kv/{key % 10}/?recurse")
+        return http_request("PUT", f"/v1/kv/{key % 10}/{key}",
+                            random.randbytes(500_000))
+
+    neighbour.endure_floods("keys", payload, 10)
+    neighbour.conclude()
 
 
 @test("every gRPC method, with and without a token")

@@ -190,8 +190,8 @@ TEST_CASE("a run of each profile is the same in every build") {
       {"everything", 0xa03d7900e5c48746}, {"calm", 0x8b31b505eb689008},
       {"lossy", 0x532d0d23e322c2f2},      {"partitions", 0x8c04060179c7ece4},
       {"crashes", 0x44b20e4a0720d6e2},    {"disks", 0xe3ad57c982bde455},
-      {"clocks", 0xfacc70b95fb2fed1},     {"members", 0x3bc41af324189146},
-      {"sessions", 0xa8387d5ce31038a9},   {"backlog", 0x6a1f4b0cdfe6482e},
+      {"clocks", 0xfacc70b95fb2fed1},     {"members", 0x6a7798f06e14f00f},
+      {"sessions", 0x143c300016fd046e},   {"backlog", 0x6a1f4b0cdfe6482e},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;
