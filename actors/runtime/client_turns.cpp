@@ -39,10 +39,14 @@ void client_turns::run(loop& on, instant now) {
        turns.clients->has_backlog() || turns.watchers->has_backlog()))
     return;
   auto time = began;
-  while (!queue_.empty() && time < began + turn_part)
+  // An actor that another thread has just woken runs in the next iteration.
+  // Until then its tasks seem to cost nothing, and would all be released.
+  bool has_run = true;
+  while (has_run && !queue_.empty() && time < began + turn_part)
     queue_.run_next([&](const std::function<void()>& wake) {
       wake();
       auto start = std::exchange(time, on.drain_from(time, turn_part));
+      has_run = time > start;
       return time - start;
     });
   yield_until_ = time + (time - began);
