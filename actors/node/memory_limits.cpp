@@ -4,7 +4,9 @@
 #include "actors/base/descriptors.hpp"
 #include "actors/base/host_limits.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/base/thread_time.hpp"
 #include "actors/messages/job_board.hpp"
+#include "actors/node/trim_memory.hpp"
 #include "actors/runtime/loop.hpp"
 
 namespace praetor::actors {
@@ -19,7 +21,23 @@ constexpr job_kind client_memory_job{
     .grace = {},
     .expiry = std::chrono::minutes(2)};
 
+// Evicted streams leave free memory in the heap of their loop, which other
+// loops cannot use. A client could then occupy its limit once on each loop.
+void trim_after_evictions() {
+  constexpr int pause_factor = 20; // bounds the share of time that this takes
+  static std::atomic<instant> next_trim;
+  auto due = next_trim.load();
+  if (io::steady_now() < due ||
+      !next_trim.compare_exchange_strong(due, instant::max()))
+    return;
+  const auto began = thread_cpu_time();
+  give_back_memory();
+  next_trim = io::steady_now() + (pause_factor * (thread_cpu_time() - began));
+}
+
 void report_memory_rejection(memory_use use) {
+  if (use == memory_use::stream)
+    trim_after_evictions();
   constexpr std::array<const char*, memory_uses> effects = {
       "its requests are canceled", "its gRPC or xDS streams are closed",
       "its health checks run late", "its large reads are rejected",
