@@ -114,6 +114,8 @@ def populate(node, home):
     node.cli("intention", "create", "-deny", "web", "db").ok()
     node.put("/v1/coordinate/update", {
         "Node": "n", "Coord": {"Vec": [0] * 8, "Height": 0.001}})
+    until("the node's metadata",
+          lambda: node.get("/v1/catalog/nodes")[0]["Meta"])
     until("a coordinate", lambda: node.get("/v1/coordinate/nodes"))
     (home / "jwt").write_text(json.dumps({"JWTValidationPubKeys": [
         public_key(node)]}))

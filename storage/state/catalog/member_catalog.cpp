@@ -68,8 +68,9 @@ bool shows_service(const catalog_table& in, const member_view& member) {
 model::command registered(const catalog_table& in, const member_view& member) {
   model::catalog_register made;
   // An entry that is already right stays as it is, because the node may have
-  // registered more details itself.
-  made.skip_node_update = shows_node(in, member);
+  // registered more details itself. A new node may do so while this command is
+  // on its way.
+  made.skip_node_update = !in.node(member.name) || shows_node(in, member);
   made.node.name = member.name;
   made.node.id = member.id;
   made.node.address = member.address;

@@ -107,8 +107,12 @@ TEST_CASE_FIXTURE(catalog_fixture, "what a node says of itself stays when its "
   own.node.id = "id-1";
   own.node.address = "10.0.0.1";
   own.node.meta = model::string_map{{"rack", "7"}};
+  auto concurrent = to_show(table, web());
   apply(own);
+  for (auto& command : concurrent)
+    apply(command);
   show(web());
+  REQUIRE(table.node("web1")->meta);
   CHECK(table.node("web1")->meta->at("rack") == "7");
 }
 
