@@ -68,6 +68,9 @@ configure() {
   elif [ -n "$(find tests -type d -newer "$dir/build.ninja")" ]; then
     meson setup --reconfigure "$dir" "$@" >&2
   fi
+  # An upgraded package gives its headers old times, so Ninja misses them, while
+  # Clang rejects a precompiled header that was built from others.
+  find "$dir" -name '*.pch' ! -newermc /usr/include/pthread.h -delete
 }
 
 # A first build takes this many seconds of one core.
