@@ -44,8 +44,7 @@ void client_turns::run(loop& on, instant now) {
   bool has_run = true;
   while (has_run && !queue_.empty() && time < began + turn_part)
     queue_.run_next([&](const std::function<void()>& wake) {
-      wake();
-      auto start = std::exchange(time, on.drain_from(time, turn_part));
+      auto start = std::exchange(time, on.drain_ahead(time, turn_part, wake));
       has_run = time > start;
       return time - start;
     });

@@ -97,9 +97,17 @@ void fair_poll::serve_batch() {
     auto& one = batch_[next_++];
     if (one.data.ptr == nullptr) // its guest no longer waits
       continue;
-    static_cast<guest*>(one.data.ptr)->on_ready(one.events);
+    auto serve_socket = [&one] {
+      static_cast<guest*>(one.data.ptr)->on_ready(one.events);
+    };
+    auto after = time;
+    if (is_contended()) {
+      after = loop_.drain_ahead(time, socket_share, serve_socket);
+    } else {
+      serve_socket();
+      after = loop_.drain_from(time, socket_share);
+    }
     // A socket may have taken long without a message, as in a handshake.
-    auto after = loop_.drain_from(time, socket_share);
     time = after > time ? after : steady_now();
     if (time >= end)
       return;

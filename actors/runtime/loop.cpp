@@ -245,6 +245,21 @@ instant loop::drain_from(instant time, span at_most) {
   return time;
 }
 
+instant loop::drain_ahead(instant time, span at_most,
+                          const std::function<void()>& wake) {
+  auto backlog = std::exchange(ready_, {});
+  auto behind_since = turns_of(*this).behind_since;
+  wake();
+  time = drain_from(time, at_most);
+  if (!backlog.empty()) {
+    backlog.insert(backlog.end(), ready_.begin(), ready_.end());
+    ready_.swap(backlog);
+    turns_of(*this).behind_since = behind_since;
+    uv_async_send(&wake_);
+  }
+  return time;
+}
+
 instant loop::now() const {
   if (own_lab_machine) [[unlikely]]
     return own_lab_machine->now;

@@ -80,6 +80,10 @@ public:
   void drain(span at_most = turn_max);
   /// The same for a caller that knows `steady_now()`; returns that at its end.
   instant drain_from(instant time, span at_most);
+  /// Calls `wake`, and drains only the actors that become ready through it, so
+  /// that they do not wait for a backlog of expensive messages.
+  instant drain_ahead(instant time, span at_most,
+                      const std::function<void()>& wake);
 
   // caf::execution_unit
   void exec_later(caf::resumable* ready) override;
