@@ -10,4 +10,15 @@ namespace praetor::actors {
 void admit_dns_query(dns_responder_ptr self, const dns_question& question,
                      void (*answer)(dns_responder_ptr, const dns_question&));
 
+/// Responds with SERVFAIL.
+void send_failure(const dns_responder_state& state,
+                  const dns_question& question);
+
+/// For a query that waits for another node. Null if its client has too many.
+quota_lease acquire_forward(dns_responder_state& state,
+                            const dns_question& question);
+remote_question forwarded_query(const dns_responder_state& state,
+                                const dns_question& question,
+                                const dns::settings& rules, std::string token);
+
 } // namespace praetor::actors

@@ -9,7 +9,6 @@
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/prepared_queries.hpp"
-#include "actors/transport/state_index.hpp"
 #include "dns/recursion.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/ascii.hpp"
@@ -149,34 +148,6 @@ model::rights rights_for(const dns_responder_state& state,
   return deny_all;
 }
 
-void send_failure(const dns_responder_state& state,
-                  const dns_question& question) {
-  auto& rules = question.rules ? question.rules : state.rules;
-  question.from->send(
-      dns::server_failure(*question.packet, rules->has_recursors));
-}
-
-// A response over TCP can be 16 times as large as one over UDP.
-quota_lease acquire_forward(dns_responder_state& state,
-                            const dns_question& question) {
-  const std::size_t weight = question.via == dns::transport::tcp ? 16 : 1;
-  return state.forwards.acquire(
-      question.client,
-      std::max(weight, request_units(question.packet->size())));
-}
-
-// The client matters only in a backlog, so ordinary queries omit it.
-remote_question forwarded_query(const dns_responder_state& state,
-                                const dns_question& question,
-                                const dns::settings& rules) {
-  constexpr std::size_t backlog_min = 128;
-  remote_question query{*question.packet, question.via, rules,
-                        token_for(state, question)};
-  if (state.forwards.used() >= backlog_min)
-    set_dns_client(query, question.client);
-  return query;
-}
-
 // Forwards a query outside our domain, and the reply as it comes.
 void recurse(dns_responder_ptr self, const pending_ptr& job) {
   cancel_timing(job->from);
@@ -289,9 +260,14 @@ void execute(dns_responder_ptr self, const pending_ptr& job,
   storage::fail_over_to_peers(*now, found, asked, state.chance, who.get());
   if (!state.help.datacenters || !needs_failover(found))
     return take_prepared(self, job, found);
+  auto lease = acquire_forward(state, job->from);
+  if (!lease)
+    return send_failure(state, job->from);
   fail_over(
       self, state.help.datacenters, std::move(found), asked,
-      [=](const model::query_found& all) { take_prepared(self, job, all); },
+      [self, job, lease](const model::query_found& all) {
+        take_prepared(self, job, all);
+      },
       [=](caf::error&) { fail_prepared(self, job, result_kind::failed); });
 }
 
@@ -316,7 +292,8 @@ void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
   if (!lease)
     return send_failure(state, job->from);
   request(self, state.help.datacenters, at::resolve::value, where,
-          forwarded_query(state, job->from, *job->rules))
+          forwarded_query(state, job->from, *job->rules,
+                          token_for(state, job->from)))
       .then(
           [self, job, lease](const remote_packet& given) {
             if (given.bytes.empty())
@@ -373,7 +350,8 @@ void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
     return send_failure(state, question);
   state.has_forwarded = true;
   request(self, by, at::resolve::value,
-          forwarded_query(state, question, *state.rules))
+          forwarded_query(state, question, *state.rules,
+                          token_for(state, question)))
       .then(
           [self, question, lease](const remote_packet& given) {
             take_packet(self->state, question, given.bytes);
@@ -412,10 +390,13 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
 
 // Answers once the state here has all that the leader's had when it was asked.
 void catch_up(dns_responder_ptr self, const dns_question& question) {
+  auto lease = acquire_forward(self->state, question);
+  if (!lease)
+    return send_failure(self->state, question);
   self->state.has_forwarded = self->state.help.servers != nullptr;
   request(self, self->state.help.cluster, at::read::value, read_mode::lease)
       .then(
-          [=](const read_index_reply& given) {
+          [self, question, lease](const read_index_reply& given) {
             if (given.failure.code == errc::ok)
               reply_to(self, question, true);
             else

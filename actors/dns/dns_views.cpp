@@ -1,10 +1,10 @@
 #include "actors/dns/dns_views.hpp"
 
 #include "actors/dns/dns_aliases.hpp"
+#include "actors/dns/dns_clients.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/transport/reply_parts.hpp"
-#include "dns/recursion.hpp"
 #include "http/record_path.hpp"
 
 namespace praetor::actors {
@@ -97,11 +97,6 @@ private:
   mutable std::optional<view_query> missing_;
 };
 
-void send_servfail(dns_responder_ptr self, const dns_question& question) {
-  question.from->send(
-      dns::server_failure(*question.packet, self->state.rules->has_recursors));
-}
-
 // Replies are stored under the token and its permissions. Returns nothing if
 // the token may not read cached data now.
 std::optional<std::string> reply_scope(const std::optional<view_result>& status,
@@ -143,15 +138,14 @@ void forward_dns_query(dns_responder_ptr self, const dns_question& question,
         if (!reply.bytes.empty())
           relay_response(self->state, question, reply.bytes);
         else if (!repeat_last_reply(self, question, token))
-          send_servfail(self, question);
+          send_failure(self->state, question);
       };
-  auto lease = state.forwards.acquire(question.client,
-                                      request_units(question.packet->size()));
+  auto lease = acquire_forward(state, question);
   if (!lease)
     return on_packet({});
   state.has_forwarded = true;
   request(self, state.help.servers, at::resolve::value,
-          remote_question{*question.packet, question.via, *state.rules, token})
+          forwarded_query(state, question, *state.rules, token))
       .then(on_packet, [on_packet, lease](caf::error&) { on_packet({}); });
 }
 
@@ -162,10 +156,9 @@ bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
 void fetch_dns_view(dns_responder_ptr self, const dns_question& question,
                     const std::string& token, fetched_views fetched,
                     view_query query) {
-  auto lease = self->state.forwards.acquire(
-      question.client, request_units(question.packet->size()));
+  auto lease = acquire_forward(self->state, question);
   if (!lease)
-    return send_servfail(self, question);
+    return send_failure(self->state, question);
   query.client = question.client;
   query.request.ticket = self->state.chance.next();
   auto on_result = [=, fetched = std::move(fetched),
@@ -173,12 +166,12 @@ void fetch_dns_view(dns_responder_ptr self, const dns_question& question,
     fetched[key] = found;
     if (found.content->response()->status >= 500 ||
         !answer_with_fetched(self, question, token, fetched))
-      send_servfail(self, question);
+      send_failure(self->state, question);
   };
   request(self, self->state.help.views->actor(), at::read::value,
           std::move(query))
       .then(on_result, [self, question, lease](caf::error&) {
-        send_servfail(self, question);
+        send_failure(self->state, question);
       });
 }
 

@@ -131,6 +131,19 @@ class Flood(contextlib.AbstractContextManager):
             self.connected.set()
 
 
+class DatagramFlood(Flood):
+    """Sends `payload(0)` over UDP, 20,000 times per second, and reads nothing.
+    A higher rate would overflow the kernel's buffer, which has no accounts."""
+
+    def run(self):
+        with socket.socket(type=socket.SOCK_DGRAM) as sender:
+            sender.bind((self.source, 0))
+            while not select.select([], [], [], 0.001)[0]:
+                for _ in range(20):
+                    sender.sendto(self.payload(0), self.target)
+                self.connected.set()
+
+
 class Neighbour:
     """Writes, reads and resolves at `node`, with a token of its own."""
 

@@ -23,6 +23,7 @@ from costly_requests import (
 from floods import (
     EMPTY_METADATA,
     GRPC_PORT,
+    DatagramFlood,
     Flood,
     Neighbour,
     grpc_calls,
@@ -200,13 +201,15 @@ def dns_names(binary, home):
     query = Records(site, site.ways[0])["name"]
     write(site.server, "/v1/query", {
         "Name": query, "Service": {"Service": "guarded"}}, "POST")
+    write(site.server, "/v1/query", {"Name": f"{query}-far", "Service": {
+        "Service": "absent", "Failover": {"Datacenters": ["dc2"]}}}, "POST")
     for agent in site.server, site.client:
         neighbour = neighbour_at(site, agent)
         for name in [f"{name}.consul" for name in (
                 "guarded.service", "n19.guarded.service", "_guarded._tcp",
                 "guarded.service.dc2", "guarded.connect", "guarded.ingress",
                 "guarded.virtual", "guarded-host.node", f"{query}.query",
-                "7f000001.addr", "service")] + [
+                f"{query}-far.query", "7f000001.addr", "service")] + [
                 "1.0.0.127.in-addr.arpa", "a.b"]:
             packet = dns_question(name, "PTR" if "arpa" in name else "SRV")
             forms = [(len(padded).to_bytes(2) + padded) * count
@@ -215,6 +218,9 @@ def dns_names(binary, home):
             neighbour.endure_floods(
                 name, lambda number, forms=forms: forms[number % 2], 0.3,
                 DNS_PORT)
+            with DatagramFlood(agent, lambda _, packet=packet: packet, [],
+                               DNS_PORT):
+                neighbour.endure(f"{name} over UDP", 0.3)
         neighbour.conclude()
 
 
