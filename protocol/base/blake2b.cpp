@@ -45,15 +45,16 @@ void compress(state_words& state, std::string_view block, std::uint64_t seen,
               bool is_last) {
   PRAETOR_ASSERT(block.size() <= block_bytes);
   std::array<std::uint64_t, 16> message{};
-  for (std::size_t i = 0; i < block.size(); ++i)
-    message[i / 8] |= std::uint64_t{static_cast<unsigned char>(block[i])}
-                      << (8 * (i % 8));
+  static_assert(std::endian::native == std::endian::little);
+  block.copy(reinterpret_cast<char*>(message.data()), block_bytes);
   std::array<std::uint64_t, 16> v;
   std::copy(state.begin(), state.end(), v.begin());
   std::copy(initial.begin(), initial.end(), v.begin() + 8);
   v[12] ^= seen;
   v[14] ^= is_last ? ~std::uint64_t{0} : 0;
+#pragma GCC unroll 12 // constant positions keep the state in registers
   for (int round = 0; round < rounds; ++round)
+#pragma GCC unroll 8
     for (int step = 0; step < 8; ++step) {
       auto& [ia, ib, ic, id] = places[step];
       auto& order = schedule[round % 10];
