@@ -97,22 +97,30 @@ bool has_meta(const model::node& node,
   });
 }
 
+// A proxy stands for its service, whatever tags either has.
+bool has_requested_tags(const model::service& instance,
+                        const read_query& query) {
+  return !query.tag_filter || query.kind == query_kind::catalog_connect ||
+         query.kind == query_kind::health_connect ||
+         has_tags(instance, query.tags);
+}
+
+bool has_requested_state(const model::service_entry& entry,
+                         const read_query& query) {
+  return has_meta(*entry.node, query.node_meta) &&
+         (!query.passing_only || all_pass(entry));
+}
+
 answer_records find_entries(const state& from, const read_query& query) {
   model::entry_list found;
-  // A proxy stands for its service, whatever tags either has.
-  bool of_mesh = query.kind == query_kind::catalog_connect ||
-                 query.kind == query_kind::health_connect;
   auto instances = find_instances(from, query);
   found.reserve(instances.size());
   for (auto& instance : instances) {
-    if (query.tag_filter && !of_mesh && !has_tags(*instance, query.tags))
+    if (!has_requested_tags(*instance, query))
       continue;
     auto entry = from.catalog.entry_of(instance);
-    if (!query.node_meta.empty() && !has_meta(*entry.node, query.node_meta))
-      continue;
-    if (query.passing_only && !all_pass(entry))
-      continue;
-    found.push_back(std::move(entry));
+    if (has_requested_state(entry, query))
+      found.push_back(std::move(entry));
   }
   return found;
 }

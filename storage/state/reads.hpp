@@ -21,4 +21,11 @@ record_finder find_state_checks;
 record_finder find_session;
 record_finder find_prepared;
 
+/// Whether `find_entries` selects an instance by `?tag`.
+bool has_requested_tags(const model::service& instance,
+                        const model::read_query& query);
+/// The same for `?node-meta` and `?passing`.
+bool has_requested_state(const model::service_entry& entry,
+                         const model::read_query& query);
+
 } // namespace praetor::storage

@@ -82,6 +82,12 @@ public:
     entries_.erase(found);
   }
 
+  /// Erases entries in the order of their last use, until one has not expired.
+  void erase_oldest_while(const auto& has_expired) {
+    while (!recent_.empty() && has_expired(entries_.at(*recent_.back()).value))
+      erase(*recent_.back());
+  }
+
   /// The entry to evict next, for an owner that expires idle entries itself.
   const Key& victim() const {
     PRAETOR_ASSERT(!by_cost_.empty());

@@ -29,6 +29,8 @@ describe_upstream(const mesh_table& mesh,
   return upstream;
 }
 
+} // namespace
+
 void tag_with_virtual_ips(catalog_table::service_ptr& instance,
                           const mesh_table& mesh) {
   std::map<std::string, model::service_address> tagged;
@@ -60,8 +62,6 @@ void tag_with_virtual_ips(catalog_table::service_ptr& instance,
   copy->tagged_addresses = std::move(tagged);
   instance = std::move(copy);
 }
-
-} // namespace
 
 model::intention_upstream_list intention_upstreams(const mesh_table& mesh,
                                                    const std::string& source,

@@ -22,5 +22,7 @@ model::intention_upstream_list imported_upstreams(const state& from);
 /// a difference from the agent's definition.
 void add_virtual_addresses(model::answer_records& records,
                            const mesh_table& mesh);
+void tag_with_virtual_ips(std::shared_ptr<const model::service>& instance,
+                          const mesh_table& mesh);
 
 } // namespace praetor::storage
