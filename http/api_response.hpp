@@ -3,7 +3,7 @@
 // A response of the HTTP API as praetor's own components receive it, whether
 // from a server, from their own agent or over a socket.
 
-#include "http/message.hpp"
+#include "http/rendered.hpp"
 #include "protocol/base/ids.hpp"
 #include "protocol/base/result.hpp"
 
@@ -14,6 +14,8 @@ struct api_response {
   std::string body = {};
   modify_index index = 0;
   std::vector<header> headers = {};
+  /// Replaces the body in some responses to the queries of proxies.
+  std::shared_ptr<const model::record_set> records = {};
 
   bool is_ok() const { return status == 200; }
   /// The body as an error, with `errc::denied` for status 403.

@@ -40,7 +40,8 @@ struct read_action {
   std::string datacenter = {};    // ours, where the answer names it
   bool shows_wan_addresses = false;
   std::string cache_key;
-  bool is_allowed = false; // to who asks, without another look
+  bool is_allowed = false;    // to who asks, without another look
+  bool takes_records = false; // see `rendered::records`
 };
 
 /// An agent with `translate_wan_addrs` sends its datacenter in this header,

@@ -3,6 +3,10 @@
 #include "http/message.hpp"
 #include "protocol/base/ids.hpp"
 
+namespace praetor::model {
+class record_set;
+}
+
 namespace praetor::http {
 
 /// An encoded answer without what differs between connections.
@@ -16,6 +20,8 @@ struct rendered {
   modify_index index = 0; // of the read behind it
   /// The response stays open, and the request is repeated for its next part.
   bool is_periodic = false;
+  /// Replaces the body for views and proxies; see `render_records`.
+  std::shared_ptr<const model::record_set> records;
 
   /// The body in the gzip coding, made when first asked for. Only on the
   /// thread that the answer belongs to.

@@ -7,6 +7,7 @@
 
 #include "dns/answer.hpp"
 #include "http/read_options.hpp"
+#include "http/rendered.hpp"
 #include "http/route_policy.hpp"
 #include "protocol/base/fair/client_id.hpp"
 #include "protocol/base/result.hpp"
@@ -124,6 +125,8 @@ struct remote_reply {
   std::string body;
   bool is_read = false; // then `source` is set
   http::read_source source;
+  /// See `rendered::records`. It is not transmitted.
+  std::shared_ptr<const model::record_set> records = {};
 };
 
 /// The value of a header that one of our nodes has set, or "".
@@ -136,7 +139,8 @@ inline std::string header_of(const remote_reply& from, std::string_view name) {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_reply& x) {
-  auto& [failure, status, content_type, headers, body, is_read, source] = x;
+  auto& [failure, status, content_type, headers, body, is_read, source,
+         local_records] = x;
   return f(failure, status, content_type, headers, body, is_read, source);
 }
 

@@ -1,10 +1,12 @@
 // Spawns the actors at both ends of the RPCs between nodes.
 
+#include "actors/base/host_limits.hpp"
 #include "actors/base/random.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/parts.hpp"
 #include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/views/agent_cache.hpp"
+#include "actors/serving/views/record_reads.hpp"
 
 namespace praetor::actors {
 
@@ -44,10 +46,15 @@ void node::parts::count_clients() {
 }
 
 void node::parts::spawn_agent_cache() {
+  const auto record_bytes = record_bytes_limit(usable_memory());
+  auto lists = std::make_shared<record_reader>(*loops.front(), record_bytes);
+  for (auto& loop : per_loop)
+    loop->cache->use_records(lists);
   if (config.server && !gossip.datacenters)
     return;
   auto acl = make_access_rules(config);
   view_settings settings;
+  settings.record_bytes_max = record_bytes;
   settings.token_ttl = acl.ttl;
   settings.denies_when_down = acl.while_down == down_policy::deny;
   settings.budget = [this](const http::rendered_ptr& response) {

@@ -4,6 +4,7 @@
 #include "actors/base/sender.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/runtime/client_turns.hpp"
+#include "actors/serving/views/view_protocol.hpp"
 #include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
@@ -41,7 +42,6 @@ feed make_feed(proxy_feeds_ptr self, const std::string& token,
   return {token, {question, log_failure}, self->state.next_number++};
 }
 
-// The answer exists as text and in decoded form.
 bool charge_feed(feed& source) {
   constexpr std::size_t session_bytes = 8U << 10; // with its blocking query
   constexpr std::size_t request_copies = 12;
@@ -50,7 +50,7 @@ bool charge_feed(feed& source) {
       {source.client, session_bytes +
                           (request_copies * (source.follows.question().size() +
                                              source.token.size())) +
-                          (answer ? 2 * answer->body().size() : 0)});
+                          (answer ? answer->held_bytes() : 0)});
 }
 
 void open_feed_charge(proxy_feeds_ptr self, feed& source, client_id client) {
@@ -91,7 +91,8 @@ void end_check(proxy_feeds_ptr self, feed& check,
       response.status, response.is_ok() ? std::string() : response.body);
   for (auto& [reader, client] : check.readers)
     self->send(reader.first, at::report::value,
-               feed_news{reader.second, question, verdict, true});
+               feed_news{reader.second, question, verdict, true, false,
+                         response.header_value(view_protocol::rights_header)});
   self->state.checks.erase({check.token, question});
 }
 
@@ -127,16 +128,26 @@ void on_feed_response(proxy_feeds_ptr self, feed& source,
     source.follows.begin_anew();
     return query_feed_later(self, source, http::xds::retry_step);
   }
-  auto next = source.follows.take(response);
+  auto* sibling = response.records
+                      ? &self->state.listed[source.follows.question()]
+                      : nullptr;
+  auto next =
+      source.follows.take(response, sibling ? sibling->lock() : nullptr);
+  if (sibling)
+    *sibling = source.follows.newest();
   if (next.news) {
     charge_feed(source);
     for (auto& [reader, client] : source.readers)
       source.newcomers.insert(source.newcomers.end(), reader);
   }
   if (auto& newest = source.follows.newest()) {
+    auto rights = response.records
+                      ? response.header_value(view_protocol::rights_header)
+                      : "";
     for (auto& [who, call] : source.newcomers)
       self->send(who, at::report::value,
-                 feed_news{call, source.follows.question(), newest});
+                 feed_news{call, source.follows.question(), newest, false,
+                           false, rights});
     source.newcomers.clear();
   }
   if (next.pause == span{})
@@ -234,6 +245,7 @@ void remove_feed_reader(proxy_feeds_ptr self, const feed_wishes& wishes,
   if (source.readers.empty()) {
     state.parts->time->cancel(source.timer);
     state.by_number.erase(source.number);
+    state.listed.erase(question);
     state.feeds.erase(found);
   } else if (auto heir = source.readers.begin()->second;
              left && left.mapped() == source.client &&

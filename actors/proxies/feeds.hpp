@@ -26,6 +26,8 @@ struct feed_news {
   bool is_check = false; // it answers `feed_wishes::checked`
   /// Instead of an answer: the reader's client holds too much memory.
   bool is_evicted = false;
+  /// Changes with the permissions of the token. Empty: they are not known.
+  std::string rights = {};
 };
 
 using feed_reader_actor =
@@ -87,6 +89,8 @@ struct proxy_feeds_state {
   std::map<std::pair<std::string, std::string>, feed> feeds;  // token, question
   std::map<std::pair<std::string, std::string>, feed> checks; // until answered
   std::map<std::uint64_t, feed*> by_number;
+  /// The latest answer with records to each question, for feeds of any token.
+  std::map<std::string, std::weak_ptr<const http::xds::answer>> listed;
   /// The feeds that wait for their first query, by number.
   std::map<client_id, std::deque<std::uint64_t>> starting;
   std::deque<feed_wishes> backlog;

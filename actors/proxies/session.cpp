@@ -2,7 +2,6 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/client_turns.hpp"
-#include "http/xds/endpoint_update.hpp"
 
 #include <algorithm>
 
@@ -250,6 +249,7 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
   if (made->proof.empty() && round.denial)
     return end_call(self, call, *round.denial);
   report_configured_stream(self->state.parts->jobs, one);
+  one.checked_rights.clear(); // the proof may have changed
   one.proof = std::move(made->proof);
   if (needs_checks(self, one))
     check_later(self);
@@ -286,17 +286,12 @@ void plan_in_turn(proxy_session_ptr self, std::int32_t call,
 
 void apply_news(proxy_session_ptr self, proxy_stream& stream,
                 const feed_news& news) {
-  auto updated =
-      stream.offered && stream.known.affects_only_endpoints(news.question)
-          ? with_updated_endpoints(*stream.offered, stream.sources,
-                                   news.question, *news.answer)
-          : nullptr;
-  if (!updated)
+  if (!update_endpoints(stream, news))
     return plan_in_turn(self, news.call, stream);
-  stream.offered = std::move(updated);
-  stream.offered_bytes = planned_bytes(*stream.offered, stream.sources);
-  stream.told.offer(stream.offered);
-  send_news(self, news.call, stream);
+  // The server has sent these records under the permissions of the last check.
+  send_news(self, news.call, stream,
+            !stream.is_being_checked && !news.rights.empty() &&
+                news.rights == stream.checked_rights);
 }
 
 void on_feed(proxy_session_ptr self, const feed_news& news) {
@@ -309,6 +304,8 @@ void on_feed(proxy_session_ptr self, const feed_news& news) {
     end_call(self, news.call, grpc_code::resource_exhausted,
              client_memory_text);
   } else if (news.is_check) {
+    found->second.checked_rights =
+        news.answer->status() == 200 ? news.rights : "";
     on_checked(self, news.call, found->second, *news.answer);
   } else if (found->second.known.learn(news.question, news.answer)) {
     apply_news(self, found->second, news);

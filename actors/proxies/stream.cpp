@@ -1,6 +1,7 @@
 #include "actors/proxies/stream.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "http/xds/endpoint_update.hpp"
 #include "http/xds/sharing.hpp"
 #include "protocol/base/errors.hpp"
 
@@ -89,6 +90,20 @@ std::size_t named_bytes_of(const http::xds::request& request) {
   for (const auto& [name, version] : request.known)
     sum += 2 * (node_bytes + name.size() + version.size());
   return sum;
+}
+
+bool update_endpoints(proxy_stream& stream, const feed_news& news) {
+  auto updated =
+      stream.offered && stream.known.affects_only_endpoints(news.question)
+          ? with_updated_endpoints(*stream.offered, stream.sources,
+                                   news.question, *news.answer)
+          : nullptr;
+  if (!updated)
+    return false;
+  stream.offered = std::move(updated);
+  stream.offered_bytes = planned_bytes(*stream.offered, stream.sources);
+  stream.told.offer(stream.offered);
+  return true;
 }
 
 void take_catalog_plan(proxy_stream& stream) {

@@ -32,6 +32,7 @@ struct proxy_stream {
   std::string proof;        // of its configuration, see `configuration::proof`
   bool is_admitted = false; // by `catalog_proxies`, before it has a `proof`
   bool is_being_checked = false;
+  std::string checked_rights;       // see `feed_news::rights`
   std::optional<instant> opened_at; // until its first configuration is ready
   std::size_t named_bytes = 0;  // of the resources that its requests have named
   std::set<std::string> closed; // listeners and routes, as last logged
@@ -50,6 +51,8 @@ struct proxy_stream {
 status begin_stream(proxy_stream& from, const http::xds::request& said);
 /// About the memory that the conversation needs to remember a request.
 std::size_t named_bytes_of(const http::xds::request& request);
+/// Offers new endpoints. Returns false if the news needs a complete plan.
+bool update_endpoints(proxy_stream& stream, const feed_news& news);
 /// Offers the plan of `proxy_stream::update`.
 void take_catalog_plan(proxy_stream& stream);
 /// Returns false if the charge is evicted. The stream is closed soon after.

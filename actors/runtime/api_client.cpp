@@ -14,7 +14,7 @@ http::api_response to_api_response(const remote_reply& reply) {
   // The agent's own endpoints set the header themselves.
   auto index = http::parse_uint(header_of(reply, "X-Consul-Index"));
   return {reply.status, reply.body, index ? *index : reply.source.index,
-          reply.headers};
+          reply.headers, reply.records};
 }
 
 } // namespace

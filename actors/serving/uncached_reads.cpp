@@ -120,8 +120,8 @@ struct query_execution {
   void look_up_on_pool(const model::prepared_query& query,
                        const model::read_query& instances) const {
     auto source = with->readers->snapshots();
-    auto who = rights_of(*with, query.token.empty() ? action->options.token
-                                                    : query.token);
+    auto token = query.token.empty() ? action->options.token : query.token;
+    auto who = rights_of(*with, token);
     if (!who)
       return reject(who.failure());
     auto found =
@@ -141,8 +141,10 @@ struct query_execution {
                  [=] {
                    return size_of_read(*source->newest().shared(), instances);
                  }},
-            [*this, found](const http::rendered_ptr& outcome) {
-              if (outcome->status == 200)
+            [*this, found, token, who](const http::rendered_ptr& outcome) {
+              if (!are_same_rights(who, rights_of(*with, token)))
+                start();
+              else if (outcome->status == 200)
                 on_lookup(std::move(*found));
               else
                 respond(outcome);
@@ -195,7 +197,13 @@ void serve_transaction(const open_request& call, const serving_parts& with,
       return reads_many_keys(*source->newest().shared(), shared->what, factor);
     });
   };
-  run_for_request(call, with, shared->options.token, {run, size}, respond);
+  auto done = [=, &with](const http::rendered_ptr& response) {
+    if (are_same_rights(who, rights_of(with, shared->options.token)))
+      respond(response);
+    else
+      serve_transaction(call, with, *shared);
+  };
+  run_for_request(call, with, shared->options.token, {run, size}, done);
 }
 
 void serve_prepared_query(const open_request& call, const serving_parts& with,

@@ -4,6 +4,7 @@
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/views/record_reads.hpp"
 #include "actors/sim/faults/interceptor.hpp"
 #include "storage/disk/wal_format.hpp"
 
@@ -153,6 +154,8 @@ void node::interpose(server& made) {
 void node::spawn_client_api() {
   auto& system = net_.system();
   answers_ = std::make_unique<response_cache>(handles_.readers);
+  answers_->use_records(
+      std::make_shared<record_reader>(clock, record_bytes_limit(0)));
   watches_ = io::spawn_on(system, nullptr, blocking_queries, answers_.get(),
                           static_cast<actors::clock*>(&clock), chance_.next());
   caf::anon_send(watches_, at::subscribe::value, handles_.keeper);

@@ -1,5 +1,6 @@
 #include "http/xds/endpoint_update.hpp"
 
+#include "http/xds/endpoint_table.hpp"
 #include "http/xds/parts.hpp"
 
 namespace praetor::http::xds {
@@ -10,20 +11,33 @@ constexpr int as_all_endpoints = -1;
 constexpr int as_passing_endpoints = -2;
 
 struct shared_endpoints {
-  instances endpoints;
+  std::string endpoints;          // see `encoded_assignment`
   mutable resources encoded = {}; // by cluster
 };
 
+result<shared_endpoints> encode_endpoints(const answer& response,
+                                          bool only_passing) {
+  if (const auto& records = response.records()) {
+    auto& table =
+        only_passing ? response.tables().passing : response.tables().all;
+    table.update(records);
+    if (table.is_plain())
+      return shared_endpoints{table.encoded()};
+  } else if (auto all = read_instances(response.body(), only_passing, false);
+             all && are_plain_endpoints(*all)) {
+    shared_endpoints shared;
+    for (const auto& endpoint : *all)
+      shared.endpoints += endpoint_field(endpoint).bytes();
+    return shared;
+  }
+  return fail(errc::unsupported, "the instances need a complete plan");
+}
+
 const shared_endpoints* shared_endpoints_of(const answer& response,
                                             bool only_passing) {
-  return response.as<shared_endpoints>(
+  return response.derive<shared_endpoints>(
       only_passing ? as_passing_endpoints : as_all_endpoints,
-      [&](auto& body) -> result<shared_endpoints> {
-        auto endpoints = read_instances(body, only_passing, false);
-        if (!endpoints || !are_plain_endpoints(*endpoints))
-          return fail(errc::unsupported, "the instances need a complete plan");
-        return shared_endpoints{*std::move(endpoints)};
-      });
+      [&] { return encode_endpoints(response, only_passing); });
 }
 
 } // namespace
@@ -41,7 +55,7 @@ with_updated_endpoints(const resource_set& current,
       return nullptr;
     auto& encoded = shared->encoded[cluster];
     if (!encoded.bytes)
-      encoded = make_resource(load_assignment(cluster, {&shared->endpoints}));
+      encoded = make_resource(encoded_assignment(cluster, shared->endpoints));
     if (!updated)
       updated = std::make_shared<resource_set>(current);
     (*updated)[static_cast<std::size_t>(kind::endpoints)][cluster] = encoded;

@@ -3,6 +3,7 @@
 #include "http/intention_policy.hpp"
 #include "http/route_policy.hpp"
 #include "http/uri.hpp"
+#include "http/xds/endpoint_table.hpp"
 #include "http/xds/requests.hpp"
 
 #include <algorithm>
@@ -17,6 +18,18 @@ const route_policy& policy_of_question(std::string_view target) {
 }
 
 } // namespace
+
+answer::answer(const api_response& listed, const answer* previous)
+    : status_(200), denies_by_default_(false), records_(listed.records),
+      tables_(previous && previous->tables_
+                  ? previous->tables_
+                  : std::make_shared<endpoint_tables>()) {}
+
+std::size_t answer::held_bytes() const {
+  constexpr std::size_t endpoint_bytes = 512;
+  return records_ ? records_->encoded_size + (records_->size() * endpoint_bytes)
+                  : 2 * body_.size();
+}
 
 follower::follower(std::string question, job_reporter report)
     : watch_(std::move(question),
@@ -33,7 +46,8 @@ std::string follower::target() const {
   return target;
 }
 
-follower::step follower::take(const api_response& response) {
+follower::step follower::take(const api_response& response,
+                              const answer_ptr& sibling) {
   step out;
   int status = response.status;
   if (status == 200 || status == 404) {
@@ -48,8 +62,16 @@ follower::step follower::take(const api_response& response) {
       return out;
     status = is_final ? status : 0;
   }
+  if (const auto& records = response.records) {
+    if (!newest_ || newest_->records() != records)
+      out.news = newest_ =
+          sibling && sibling->records() == records
+              ? sibling
+              : std::make_shared<const answer>(response, newest_.get());
+    return out;
+  }
   bool denies = default_intention_policy(response) == "deny";
-  if (!newest_ || newest_->status() != status ||
+  if (!newest_ || newest_->status() != status || newest_->records() ||
       newest_->body() != response.body ||
       newest_->denies_by_default() != denies)
     out.news = newest_ =

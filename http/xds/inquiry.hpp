@@ -26,6 +26,8 @@ inline constexpr span retry_max = std::chrono::seconds(30);
 /// From so many failures on, a proxy is configured without that answer.
 inline constexpr std::uint64_t failures_borne = 4;
 
+struct endpoint_tables;
+
 /// An answer of the API. The proxies of one thread share it, and what has been
 /// read from it.
 class answer {
@@ -34,18 +36,32 @@ public:
   answer(int status, std::string body, bool denies_by_default = false)
       : status_(status), body_(std::move(body)),
         denies_by_default_(denies_by_default) {}
+  /// For a response with records. `previous` is the query's last answer, or
+  /// null.
+  answer(const api_response& listed, const answer* previous);
 
   int status() const { return status_; }
   const std::string& body() const { return body_; }
+  /// Replaces the body of most responses to health queries.
+  const auto& records() const { return records_; }
+  /// Requires records.
+  endpoint_tables& tables() const { return *tables_; }
+  /// About its memory, including what is derived from it.
+  std::size_t held_bytes() const;
   /// With intentions: whether a client that none of them matches is denied.
   bool denies_by_default() const { return denies_by_default_; }
 
   /// What `read` makes of the body, once for each `way`; null if it fails.
   template <class T, class Read>
   const T* as(int way, Read read) const {
+    return derive<T>(way, [&] { return read(body()); });
+  }
+  /// The same for a function without arguments.
+  template <class T, class Make>
+  const T* derive(int way, Make make) const {
     auto [found, is_new] = read_.try_emplace(way);
     if (is_new && status_ == 200)
-      if (result<T> made = read(body_))
+      if (result<T> made = make())
         found->second = *std::move(made);
     return std::any_cast<T>(&found->second);
   }
@@ -54,6 +70,8 @@ private:
   int status_;
   std::string body_;
   bool denies_by_default_;
+  std::shared_ptr<const model::record_set> records_;
+  std::shared_ptr<endpoint_tables> tables_;
   mutable std::map<int, std::any> read_;
 };
 using answer_ptr = std::shared_ptr<const answer>;
@@ -75,7 +93,9 @@ public:
   bool waits() const { return watch_.blocks(); }
   /// The next question is answered at once.
   void begin_anew() { watch_.forget_index(); }
-  step take(const api_response& response);
+  /// `sibling` is another token's answer, which is used if it has the same
+  /// records.
+  step take(const api_response& response, const answer_ptr& sibling = {});
   const answer_ptr& newest() const { return newest_; }
 
 private:

@@ -38,12 +38,13 @@ std::string chain_question(const std::string& service) {
   return "/v1/discovery-chain/" + encode_name(service);
 }
 
+bool is_plain_endpoint(const instance& endpoint) {
+  return !endpoint.is_gateway && !endpoint.is_dialed_directly &&
+         endpoint.virtual_address.empty() && parse_ip_address(endpoint.address);
+}
+
 bool are_plain_endpoints(const instances& endpoints) {
-  return std::ranges::all_of(endpoints, [](auto& endpoint) {
-    return !endpoint.is_gateway && !endpoint.is_dialed_directly &&
-           endpoint.virtual_address.empty() &&
-           parse_ip_address(endpoint.address);
-  });
+  return std::ranges::all_of(endpoints, is_plain_endpoint);
 }
 
 std::size_t cluster_bytes(const instances& endpoints) {
@@ -172,9 +173,13 @@ const chain* mesh::chain_of(const std::string& service,
 const instances& mesh::places(const std::string& question,
                               const model::chain_target& of) {
   bool from_afar = of.datacenter != site.datacenter;
-  auto* found = known_.ask(question).as<instances>(
-      (of.how.only_passing ? 1 : 0) + (from_afar ? 2 : 0), [&](auto& body) {
-        return read_instances(body, of.how.only_passing, from_afar);
+  const answer& response = known_.ask(question);
+  auto* found = response.derive<instances>(
+      (of.how.only_passing ? 1 : 0) + (from_afar ? 2 : 0),
+      [&]() -> result<instances> {
+        if (const auto& records = response.records())
+          return list_endpoints(*records, of.how.only_passing, from_afar);
+        return read_instances(response.body(), of.how.only_passing, from_afar);
       });
   return or_blank(found);
 }

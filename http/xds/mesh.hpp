@@ -31,6 +31,7 @@ struct proxy_site {
 
 /// Whether the instances affect nothing but the endpoints of their cluster.
 bool are_plain_endpoints(const instances& endpoints);
+bool is_plain_endpoint(const instance& endpoint);
 
 /// Roughly what a cluster with these endpoints takes, for the budget.
 std::size_t cluster_bytes(const instances& endpoints);
@@ -82,6 +83,18 @@ public:
                 result<T> (*decode)(std::string_view),
                 need how = need::optional) {
     return or_blank(known_.ask(question, how).as<T>(as_record, decode));
+  }
+  /// The same for a health query, whose response may have records.
+  template <class T>
+  const T& read(const std::string& question,
+                result<T> (*decode)(std::string_view),
+                T (*convert)(const model::record_set&)) {
+    const answer& response = known_.ask(question);
+    return or_blank(response.derive<T>(as_record, [&]() -> result<T> {
+      if (const auto& records = response.records())
+        return convert(*records);
+      return decode(response.body());
+    }));
   }
   /// A proxy of the local agent; null until there is a response.
   const proxy_registration* registration(const std::string& proxy);

@@ -4,6 +4,7 @@
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "protocol/base/append.hpp"
 #include "protocol/base/ip_address.hpp"
 
 namespace praetor::http::xds {
@@ -24,20 +25,19 @@ unsigned health_of(const instance& one) {
 }
 
 // Clients of gRPC want each locality to have a weight.
-message locality(const std::vector<instance>& all, unsigned priority) {
-  message out;
-  out.embed(envoy::locality_lb_endpoints::locality, message());
-  for (auto& one : all)
-    out.embed(
-        envoy::locality_lb_endpoints::lb_endpoints,
-        message()
-            .embed(envoy::lb_endpoint::endpoint,
-                   message().embed(envoy::endpoint::address,
-                                   address_of(one.address, one.port)))
-            .varint(envoy::lb_endpoint::health_status, health_of(one))
-            .wrapper(envoy::lb_endpoint::load_balancing_weight, one.weight));
-  return out.wrapper(envoy::locality_lb_endpoints::load_balancing_weight, 1)
-      .varint(envoy::locality_lb_endpoints::priority, priority);
+std::string locality(const std::string& endpoints, unsigned priority) {
+  std::string fields;
+  append_all(
+      fields,
+      message()
+          .embed(envoy::locality_lb_endpoints::locality, message())
+          .bytes(),
+      endpoints,
+      message()
+          .wrapper(envoy::locality_lb_endpoints::load_balancing_weight, 1)
+          .varint(envoy::locality_lb_endpoints::priority, priority)
+          .bytes());
+  return fields;
 }
 
 } // namespace
@@ -99,12 +99,37 @@ message address_of(const std::string& address, int port, unsigned socket_mode) {
                                               static_cast<unsigned>(port)));
 }
 
+message endpoint_field(const instance& endpoint) {
+  return message().embed(
+      envoy::locality_lb_endpoints::lb_endpoints,
+      message()
+          .embed(envoy::lb_endpoint::endpoint,
+                 message().embed(envoy::endpoint::address,
+                                 address_of(endpoint.address, endpoint.port)))
+          .varint(envoy::lb_endpoint::health_status, health_of(endpoint))
+          .wrapper(envoy::lb_endpoint::load_balancing_weight, endpoint.weight));
+}
+
+message encoded_assignment(const std::string& cluster,
+                           const std::string& endpoints) {
+  message out;
+  out.string(envoy::cluster_load_assignment::cluster_name, cluster)
+      .string(envoy::cluster_load_assignment::endpoints,
+              locality(endpoints, 0));
+  return out;
+}
+
 message load_assignment(const std::string& cluster,
                         const std::vector<const std::vector<instance>*>& all) {
   message out;
   out.string(envoy::cluster_load_assignment::cluster_name, cluster);
-  for (unsigned i = 0; i < all.size(); ++i)
-    out.embed(envoy::cluster_load_assignment::endpoints, locality(*all[i], i));
+  for (unsigned i = 0; i < all.size(); ++i) {
+    message endpoints;
+    for (const auto& endpoint : *all[i])
+      endpoints.merge(endpoint_field(endpoint));
+    out.string(envoy::cluster_load_assignment::endpoints,
+               locality(endpoints.bytes(), i));
+  }
   if (all.size() > 1)
     out.embed(envoy::cluster_load_assignment::policy,
               message().wrapper(

@@ -50,6 +50,10 @@ protobuf::message address_of(const std::string& address, int port,
 protobuf::message
 load_assignment(const std::string& cluster,
                 const std::vector<const std::vector<instance>*>& all);
+/// The same for one priority, from concatenated results of `endpoint_field`.
+protobuf::message encoded_assignment(const std::string& cluster,
+                                     const std::string& endpoints);
+protobuf::message endpoint_field(const instance& endpoint);
 
 /// The fields of a Cluster that balances by a ring of this size.
 protobuf::message ring_hash_fields(const model::ring_hash_config& ring);

@@ -4,6 +4,7 @@
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/responses.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
 
@@ -19,70 +20,108 @@ int port_of(const json::value& from, std::string_view name) {
 
 // A check that has not run yet is critical and says nothing. Nor may somebody
 // who reports a failure by TTL or to the catalogue, or begins maintenance.
-bool has_run(const json::value& check) {
-  auto type = text_of(check, "Type");
-  return !text_of(check, "Output").empty() || type.empty() || type == "ttl" ||
-         type == "maintenance";
+bool has_run(const model::check& check) {
+  return !check.output.empty() || check.type.empty() || check.type == "ttl" ||
+         check.type == "maintenance";
 }
 
-void judge(const json::value& checks, bool only_passing, instance& out) {
-  for (auto& one : elements_of(checks)) {
-    auto status = text_of(one, "Status");
-    if (status == "critical" && !has_run(one))
+void judge(const model::service_entry& entry, bool only_passing,
+           instance& out) {
+  bool has_warning = false;
+  for (const auto& check : entry.checks) {
+    const auto& status = check->status;
+    has_warning = has_warning || status == "warning";
+    if (status == "critical" && !has_run(*check))
       out.is_unproven = true;
     else if (status == "critical" || (only_passing && status != "passing"))
       out.is_healthy = false;
   }
+  const auto& weights = entry.service->weights;
+  if (has_warning && weights.warning == 0)
+    out.is_healthy = false;
+  // Envoy knows no weight of 0, and at most this one.
+  out.weight = static_cast<std::uint64_t>(
+      std::clamp(has_warning ? weights.warning : weights.passing, 1, 128));
 }
 
-bool has_warning(const json::value& checks) {
-  auto all = elements_of(checks);
-  return std::any_of(all.begin(), all.end(), [](auto& one) {
-    return text_of(one, "Status") == "warning";
-  });
+template <class Value>
+Value value_in(const std::optional<std::map<std::string, Value>>& map,
+               const std::string& key) {
+  return map && map->contains(key) ? map->at(key) : Value();
 }
 
-instance read_instance(const json::value& entry, bool only_passing,
-                       bool from_afar) {
-  auto& node = member_of(entry, "Node");
-  auto& service = member_of(entry, "Service");
+std::string node_address_of(const model::node& node, bool from_afar) {
+  return or_else(from_afar ? value_in(node.tagged_addresses, "wan") : "",
+                 node.address);
+}
+
+instance describe_instance(const model::service_entry& entry, bool only_passing,
+                           bool from_afar) {
+  const auto& service = *entry.service;
   instance out;
-  out.address = or_else(text_of(service, "Address"), text_of(node, "Address"));
-  out.port = port_of(service, "Port");
-  out.is_gateway = text_of(service, "Kind").ends_with("-gateway");
-  out.is_dialed_directly =
-      truth_of(member_of(member_of(service, "Proxy"), "TransparentProxy"),
-               "DialedDirectly");
-  out.virtual_address = text_of(
-      member_of(member_of(service, "TaggedAddresses"), "virtual"), "Address");
+  auto wan = from_afar ? value_in(service.tagged_addresses, "wan")
+                       : model::service_address();
+  out.address = or_else(or_else(wan.address, service.address),
+                        node_address_of(*entry.node, from_afar));
+  out.port = std::clamp(wan.port != 0 ? wan.port : service.port, 0, 65535);
+  out.is_gateway = service.kind.ends_with("-gateway");
+  if (const auto& extras = service.proxy->later_json; !extras.empty())
+    if (auto transparent = extras.decode().transparent_proxy)
+      out.is_dialed_directly = transparent->dialed_directly;
+  out.virtual_address = value_in(service.tagged_addresses, "virtual").address;
   // Agents report their version since the release that added cluster peering.
   // On a node without an agent, only newer servers can configure the proxy.
   out.supports_peers =
-      !text_of(member_of(node, "Meta"), "consul-version").empty() ||
-      std::ranges::none_of(elements_of(member_of(entry, "Checks")),
-                           [](auto& check) {
-                             return text_of(check, "CheckID") == "serfHealth" &&
-                                    text_of(check, "ServiceID").empty();
-                           });
-  if (from_afar) {
-    auto& wan = member_of(member_of(service, "TaggedAddresses"), "wan");
-    auto of_node = text_of(member_of(node, "TaggedAddresses"), "wan");
-    if (auto address = text_of(wan, "Address"); !address.empty()) {
-      out.address = address;
-    } else if (text_of(service, "Address").empty() && !of_node.empty()) {
-      out.address = of_node;
-    }
-    if (auto port = port_of(wan, "Port"); port != 0)
-      out.port = port;
+      !value_in(entry.node->meta, "consul-version").empty() ||
+      std::ranges::none_of(entry.checks, [](auto& check) {
+        return check->id == "serfHealth" && check->service_id.empty();
+      });
+  judge(entry, only_passing, out);
+  return out;
+}
+
+model::service read_endpoint_service(const json::value& from) {
+  model::service service;
+  service.kind = text_of(from, "Kind");
+  service.address = text_of(from, "Address");
+  service.port = port_of(from, "Port");
+  auto& addresses = service.tagged_addresses.emplace();
+  for (const auto* tag : {"wan", "virtual"}) {
+    auto& tagged = member_of(member_of(from, "TaggedAddresses"), tag);
+    addresses[tag] = {text_of(tagged, "Address"), port_of(tagged, "Port")};
   }
-  auto& checks = member_of(entry, "Checks");
-  judge(checks, only_passing, out);
-  auto& weights = member_of(service, "Weights");
-  auto weight = number_of(weights, has_warning(checks) ? "Warning" : "Passing");
-  if (has_warning(checks) && member_of(weights, "Warning") == 0)
-    out.is_healthy = false;
-  // Envoy knows no weight of 0, and at most this one.
-  out.weight = std::clamp<std::uint64_t>(weight, 1, 128);
+  auto& weights = member_of(from, "Weights");
+  service.weights = {port_of(weights, "Passing"),
+                     member_of(weights, "Warning") == 0
+                         ? 0
+                         : std::max(port_of(weights, "Warning"), 1)};
+  return service;
+}
+
+instance read_instance(const json::value& from, bool only_passing,
+                       bool from_afar) {
+  auto& node = member_of(from, "Node");
+  auto& service = member_of(from, "Service");
+  auto map_with = [&](const char* member, const char* key) {
+    return model::string_map{{key, text_of(member_of(node, member), key)}};
+  };
+  model::service_entry entry{
+      std::make_shared<model::node>(
+          model::node{.address = text_of(node, "Address"),
+                      .tagged_addresses = map_with("TaggedAddresses", "wan"),
+                      .meta = map_with("Meta", "consul-version")}),
+      std::make_shared<model::service>(read_endpoint_service(service))};
+  for (auto& check : elements_of(member_of(from, "Checks")))
+    entry.checks.push_back(std::make_shared<model::check>(
+        model::check{.id = text_of(check, "CheckID"),
+                     .status = text_of(check, "Status"),
+                     .output = text_of(check, "Output"),
+                     .service_id = text_of(check, "ServiceID"),
+                     .type = text_of(check, "Type")}));
+  auto out = describe_instance(entry, only_passing, from_afar);
+  out.is_dialed_directly =
+      truth_of(member_of(member_of(service, "Proxy"), "TransparentProxy"),
+               "DialedDirectly");
   return out;
 }
 
@@ -107,12 +146,60 @@ read_instances(std::string_view body, bool only_passing, bool from_afar) {
   return out;
 }
 
+std::optional<instance> endpoint_of(const model::listed_record& record,
+                                    const model::list_form& form,
+                                    bool only_passing, bool from_afar) {
+  const auto* entry = std::get_if<model::service_entry>(&record.value);
+  if (entry == nullptr)
+    return std::nullopt;
+  auto endpoint = describe_instance(*entry, only_passing,
+                                    from_afar || form.shows_wan_addresses);
+  // Envoy rejects all endpoints if one has a string that is not UTF-8.
+  for (auto* address : {&endpoint.address, &endpoint.virtual_address})
+    std::ranges::replace_if(
+        *address, [](unsigned char byte) { return byte > '~'; }, '?');
+  return is_socket_path(endpoint.address) ? std::nullopt
+                                          : std::optional(std::move(endpoint));
+}
+
+instances list_endpoints(const model::record_set& records, bool only_passing,
+                         bool from_afar) {
+  instances endpoints;
+  records.each([&](const auto& record) {
+    if (auto endpoint =
+            endpoint_of(*record, records.form, only_passing, from_afar))
+      endpoints.push_back(*std::move(endpoint));
+  });
+  std::ranges::sort(endpoints);
+  return endpoints;
+}
+
 result<settings> read_first_config(std::string_view body) {
   auto entries = parse_json(body);
   if (!entries || elements_of(*entries).empty())
     return settings();
   auto& service = member_of(elements_of(*entries).front(), "Service");
   return settings::owning(member_of(member_of(service, "Proxy"), "Config"));
+}
+
+settings first_config(const model::record_set& records) {
+  const model::service_entry* first = nullptr;
+  records.each([&](const auto& record) {
+    first = first ? first : std::get_if<model::service_entry>(&record->value);
+  });
+  auto config = parse_json(first ? first->service->proxy->config_json : "");
+  return config ? settings::owning(*config) : settings();
+}
+
+std::vector<server_instance> list_servers(const model::record_set& records) {
+  std::vector<server_instance> servers;
+  records.each([&](const auto& record) {
+    if (auto* entry = std::get_if<model::service_entry>(&record->value))
+      servers.push_back({describe_instance(*entry, false, false),
+                         entry->node->name, entry->node->address,
+                         value_in(entry->service->meta, "grpc_tls_port")});
+  });
+  return servers;
 }
 
 result<std::vector<server_instance>> read_servers(std::string_view body) {

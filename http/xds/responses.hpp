@@ -7,6 +7,7 @@
 #include "http/xds/proxy.hpp"
 #include "http/xds/proxy_settings.hpp"
 #include "protocol/model/mesh/mesh_answer.hpp"
+#include "protocol/model/record_set.hpp"
 
 namespace praetor::http::xds {
 
@@ -48,8 +49,15 @@ result<std::vector<std::string>> read_names(std::string_view body);
 /// `from_afar`: by the addresses for other datacenters, if there are such.
 result<instances> read_instances(std::string_view body, bool only_passing,
                                  bool from_afar);
+/// The same for the records of a view, and for one of them.
+instances list_endpoints(const model::record_set& records, bool only_passing,
+                         bool from_afar);
+std::optional<instance> endpoint_of(const model::listed_record& record,
+                                    const model::list_form& form,
+                                    bool only_passing, bool from_afar);
 /// The `Config` of the first proxy in the result of a health query.
 result<settings> read_first_config(std::string_view body);
+settings first_config(const model::record_set& records);
 
 struct server_instance {
   instance endpoint;
@@ -58,6 +66,7 @@ struct server_instance {
   std::string grpc_tls_port;
 };
 result<std::vector<server_instance>> read_servers(std::string_view body);
+std::vector<server_instance> list_servers(const model::record_set& records);
 
 struct datacenter_gateways {
   std::string datacenter;

@@ -1,7 +1,7 @@
 // Thousands of client agents in one thread, for agents.py. They send real
 // servers what real agents send, by the same encoders, and keep no more state
 // than that takes. Each line of the standard input names a phase; its end is
-// answered by a line "requests bytes_sent bytes_received p50_ms p99_ms".
+// answered by a line "requests bytes_sent bytes_received p50_ms p99_ms max_ms".
 //
 //     agents COUNT CONNECTIONS_EACH OWN_ADDRESS SERVER...
 
@@ -13,6 +13,7 @@
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "protocol/agent/core.hpp"
+#include "tests/bench/deploy_lag.hpp"
 #include "tests/support/proposals.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -66,16 +67,23 @@ public:
       watch();
     else if (phase == "change")
       change();
+    else if (phase == "fill")
+      for_all([this](std::size_t i) { replace_instance(i); });
+    else if (phase == "subscribe")
+      subscribe();
+    else if (phase == "deploy")
+      deploy();
     else
       for (auto end = steady_now() + std::stoi(phase) * 1s; steady_now() < end;)
         turn(5);
     std::ranges::sort(took_);
     auto share = [&](std::size_t percent) {
-      return took_.empty() ? 0.0 : took_[took_.size() * percent / 100] / 1.0ms;
+      return took_.empty() ? 0.0
+                           : took_[(took_.size() - 1) * percent / 100] / 1.0ms;
     };
     std::cout << took_.size() << ' ' << traffic_.sent << ' '
               << traffic_.received << ' ' << share(50) << ' ' << share(99)
-              << std::endl;
+              << ' ' << share(100) << std::endl;
   }
 
   /// Serves sockets and timers for at most so long. True if a phase is named.
@@ -188,6 +196,58 @@ private:
       turn(5);
   }
 
+  void replace_instance(std::size_t i) {
+    auto command = with_check(i, model::check_status::passing);
+    auto& check = command.checks.front();
+    check.id = check.service_id = "big";
+    check.output = std::string(120, 'x') + std::to_string(number_);
+    command.service = {.id = "big",
+                       .name = "big",
+                       .tags = {"http", "prod", std::string(80, 't')},
+                       .meta = {{{"allocation", std::to_string(number_)}}},
+                       .port = 8080};
+    propose(i, command);
+  }
+
+  void fetch_view(std::size_t i) {
+    auto fetch = lag_.fetch(i);
+    fetch.ticket = number_;
+    fetch.node = members_.node(i).name;
+    ask(i, rpc_server_name, at::call::value, std::move(fetch));
+  }
+
+  // Each server lists the service once, as it would for its first agent.
+  void subscribe() {
+    lag_.copy_first_view(count_);
+    for (std::size_t i = 0; i < servers_.size(); ++i)
+      fetch_view(i);
+    while (under_way_ > 0)
+      turn(5);
+    lag_.copy_first_view(count_);
+    is_following_ = true;
+    for (std::size_t i = 0; i < count_; ++i) {
+      fetch_view(i);
+      turn(0);
+    }
+  }
+
+  // Replaces each instance once, 100 per second. The times are those by which
+  // the agents' views are behind.
+  void deploy() {
+    auto due = steady_now();
+    for (std::size_t i = 0; i < count_; turn(1))
+      for (; i < count_ && due <= steady_now(); due += 10ms)
+        replace_instance(i++);
+    while (under_way_ > count_ || !lag_.are_all_current())
+      turn(5);
+  }
+
+  void on_patch(std::size_t i, const remote_reply& reply) {
+    took_.push_back(lag_.on_patch(i, reply, steady_now()));
+    if (is_following_)
+      fetch_view(i);
+  }
+
   // What agents do by themselves, spread evenly over time.
   void live() {
     auto now = steady_now();
@@ -265,7 +325,16 @@ private:
     PRAETOR_ASSERT(answer);
     if (auto why = fault_of(*answer); !why.empty())
       give_up("a request has failed: " + why);
-    took_.push_back(steady_now() - from.asked.at(head->id));
+    if (answer->match_elements<remote_reply>() &&
+        answer->get_as<remote_reply>(0).content_type ==
+            view_protocol::patch_type)
+      on_patch(static_cast<std::size_t>(&from - links_.data()) / each_,
+               answer->get_as<remote_reply>(0));
+    else if (!is_following_)
+      took_.push_back(steady_now() - from.asked.at(head->id));
+    else if (answer->match_elements<model::outcome>())
+      lag_.on_write(answer->get_as<model::outcome>(0).index,
+                    from.asked.at(head->id));
     from.asked.erase(head->id);
     --under_way_;
   }
@@ -293,6 +362,8 @@ private:
   std::size_t under_way_ = 0;
   std::uint64_t number_ = 1;
   std::vector<span> took_;
+  deploy_lag lag_;
+  bool is_following_ = false;
   pace comparisons_, places_, pings_;
 };
 

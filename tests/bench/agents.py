@@ -37,16 +37,22 @@ class Fleet:
         assert self.program.stdin and self.program.stdout
         began, cpu = time.monotonic(), self.cpu_seconds()
         print(phase, file=self.program.stdin, flush=True)
-        _, sent, received, p50, p99 = self.program.stdout.readline().split()
+        figures = self.program.stdout.readline().split()
+        _, sent, received, p50, p99, longest = figures
         print(f"{name}: {time.monotonic() - began:.2f} s; for each agent "
               f"{(self.cpu_seconds() - cpu) / AGENTS * 1e6:.0f} µs of CPU, "
               f"{int(sent) / AGENTS:.0f} bytes in, "
               f"{int(received) / AGENTS:.0f} out; answers after "
-              f"{float(p50):.1f} ms, 99 % after {float(p99):.1f}", flush=True)
+              f"{float(p50):.1f} ms, 99 % after {float(p99):.1f}, all "
+              f"after {float(longest):.1f}", flush=True)
 
 
 def count(node: Node, state: str) -> int:
     return len(node.get(f"/v1/health/state/{state}"))
+
+
+def term(node: Node) -> int:
+    return int(node.get("/v1/agent/self")["Stats"]["raft"]["term"])
 
 
 def three_servers(options: argparse.Namespace) -> None:
@@ -54,7 +60,7 @@ def three_servers(options: argparse.Namespace) -> None:
         "log_level": "warn", "limits": {"rpc_max_conns_per_client": 0}})
     leader = cluster.leader()
     until("all vote", lambda: len(leader.get("/v1/status/peers")) == 3)
-    memory = leader.rss()
+    memory, first_term = leader.rss(), term(leader)
     with subprocess.Popen(
             [PROGRAM, str(AGENTS), CONNECTIONS, random_address(),
              *(one.address for one in cluster.nodes)],
@@ -81,8 +87,12 @@ def three_servers(options: argparse.Namespace) -> None:
         fleet.run("the key changes", "change")
         show("memory of the leader for each agent",
              [(leader.rss() - memory) / AGENTS / 1024], "KiB")
+        fleet.run("each registers an instance of one service", "fill")
+        fleet.run("each watches that service", "subscribe")
+        time.sleep(2)
+        fleet.run("100 of its instances are replaced per second", "deploy")
         equal(count(leader, "critical"), 0, "agents that seem to have failed")
-        equal(cluster.leader(), leader, "the leader")
+        equal(term(cluster.leader()), first_term, "the Raft term")
 
 
 if __name__ == "__main__":

@@ -279,6 +279,34 @@ def late_difference(binary, home):
     check_difference(binary, home, quiet_seconds=62)
 
 
+@test("a failover resends no unchanged record, and a local watch is not "
+      "compressed")
+def failover(binary, home):
+    cluster = Cluster(binary, home, config=settings())
+    leader = cluster.leader()
+    populate(leader)
+    for batch in range(4):
+        leader.put("/v1/txn", [
+            {"Service": {"Verb": "set", "Node": "n1", "Service": {
+                "ID": f"web-{batch}-{number}", "Service": "web",
+                "Tags": [os.urandom(2000).hex()]}}}
+            for number in range(60)], headers=ROOT)
+    client = start_client(binary, home / "app", leader, settings())
+    until("the view", lambda: read(client).status == 200)
+    before = bytes_read(client)
+    for number, server in enumerate(cluster.nodes):
+        server.kill()
+        leader = cluster.leader(cluster.others(server))
+        register(leader, 3 + number)
+        expected = read(leader, "/v1/health/service/web").ok().body
+        until("the view is current",
+              lambda expected=expected: read(client).body == expected)
+        server.start()
+    check(bytes_read(client) - before < 400_000, "all records were sent again")
+    check(client.http("GET", f"{WEB}&token={APP}", headers={
+        "Accept-Encoding": "gzip"}).body == expected, "the body is compressed")
+
+
 @test("a server and its client cache the reads of another datacenter")
 def other_datacenter(binary, home):
     config = {"performance": {"rpc_hold_timeout": "1s"}}

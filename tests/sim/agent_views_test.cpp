@@ -1,9 +1,12 @@
 // Client agents serve blocking and cached reads from their views while servers
-// crash, pause and are cut off. Each consistency mode must keep its promise.
+// suffer all kinds of faults. Each consistency mode must keep its promise, and
+// each view must equal a server's result at its index.
 
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/cache/encode_read.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/sim/faults/faults.hpp"
+#include "http/records/render_records.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <doctest/doctest.h>
@@ -15,7 +18,7 @@ using namespace praetor;
 using namespace praetor::actors;
 using namespace std::chrono_literals;
 
-/// An application on the client agent that repeats a query for a list of keys.
+/// An application on the client agent that repeats a query for a list.
 struct watcher {
   view_mode mode;
   std::string consistency;
@@ -39,10 +42,13 @@ struct scenario {
   std::vector<watcher> watchers;
   bool is_writing = true;
   modify_index acknowledged = 0;
-  std::map<modify_index, std::string> bodies;
+  bool lists_keys;
+  std::map<modify_index, state_ptr> states; // by the index of the result
+  std::set<modify_index> compared;
 
   explicit scenario(std::uint64_t seed)
-      : cluster(options_for(seed)), chance(seed) {
+      : cluster(options_for(seed)), chance(seed), lists_keys(seed % 2 == 0) {
+    cluster.on_event = [this] { note_states(); };
     cluster.member_rules().on_start = [this](std::size_t number,
                                              serving_parts& with, const auto&) {
       if (number >= cluster.size())
@@ -62,13 +68,44 @@ struct scenario {
 
   span pause(span longest) { return span(chance.below(longest.count())); }
 
+  model::read_query list_query() const {
+    return {.kind = lists_keys ? model::query_kind::kv_list
+                               : model::query_kind::health_service,
+            .name = "view"};
+  }
+
+  void note_states() {
+    for (std::size_t i = 0; i < cluster.size(); ++i)
+      if (auto state = cluster.at(i).newest())
+        states.try_emplace(storage::index_of(*state, list_query()), state);
+  }
+
+  // Each one changes the result, and some also remove a record.
+  model::command next_change() {
+    auto name = [&] { return "view-" + std::to_string(chance.below(24)); };
+    auto text = std::to_string(chance.next()) + std::string(1000, 'x');
+    model::transaction change;
+    auto& steps = change.operations;
+    auto removed = chance.below(4) == 0 ? name() : "none";
+    auto added = name();
+    if (lists_keys) {
+      steps.emplace_back(model::kv_operation{model::kv_verb::remove, removed});
+      steps.emplace_back(model::kv_operation{.key = added, .value = text});
+    } else {
+      using enum model::record_verb;
+      steps.emplace_back(model::node_operation{remove, {.name = removed}});
+      steps.emplace_back(
+          model::node_operation{set, {.name = added, .address = "10.9.0.1"}});
+      steps.emplace_back(model::service_operation{
+          set, {.node = added, .id = "view", .name = "view", .tags = {text}}});
+    }
+    return change;
+  }
+
   void write() {
-    model::kv_operation put;
-    put.key = "view/" + std::to_string(chance.below(8));
-    put.value = std::to_string(chance.next()) + std::string(100, 'x');
     sim::asked command;
     command.is = sim::asked::write;
-    command.command = put;
+    command.command = next_change();
     cluster.users().ask(chance.below(cluster.size()), command, 1s,
                         [this](const sim::told& told) {
                           if (told.is == sim::told::done &&
@@ -90,10 +127,12 @@ struct scenario {
     CHECK(index >= client.seen);
     if (client.consistency != "stale" && client.mode == view_mode::shared)
       CHECK(index >= floor);
-    CHECK(response.body->find("\"ModifyIndex\":" + std::to_string(index)) !=
-          std::string::npos);
-    CHECK(bodies.try_emplace(index, *response.body).first->second ==
-          *response.body);
+    REQUIRE(response.records);
+    if (auto state = states.find(index); state != states.end()) {
+      CHECK(http::render_records(*response.records) ==
+            *encode_read({.query = list_query()}, *state->second, {})->body);
+      compared.insert(index);
+    }
     client.seen = index;
   }
 
@@ -105,7 +144,9 @@ struct scenario {
                      .wait_text = "2s"};
     query.request.ticket = chance.next();
     query.request.method = "GET";
-    query.request.target = "/v1/kv/view/?recurse&" + client.consistency + "&";
+    query.request.target =
+        (lists_keys ? "/v1/kv/view?recurse&" : "/v1/health/service/view?") +
+        client.consistency + "&";
     auto on_result = [this, &client,
                       floor = acknowledged](const view_result& found) {
       check(client, floor, found);
@@ -121,12 +162,10 @@ struct scenario {
 
 TEST_CASE("views keep the promises of the consistency modes under faults") {
   using enum sim::fault_kind;
-  const sim::profile faults{"views",
-                            "",
-                            true,
-                            {split, isolate, one_way, clog, crash, crash_leader,
-                             crash_all, pause_leader, transfer},
-                            true};
+  sim::profile faults{"views", "", true, {}, true};
+  for (int kind = 0; kind <= static_cast<int>(slow_apply); ++kind)
+    if (kind != static_cast<int>(crash_agent)) // views end with their agent
+      faults.kinds.push_back(static_cast<sim::fault_kind>(kind));
   std::size_t versions = 0;
   constexpr std::uint64_t seeds = 12;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -153,7 +192,7 @@ TEST_CASE("views keep the promises of the consistency modes under faults") {
     };
     CHECK(run.cluster.run_until(all_are_current, 60s));
     CHECK(run.cluster.checks().violation() == "");
-    versions += run.bodies.size();
+    versions += run.compared.size();
   }
   CHECK(versions > 10 * seeds);
 }

@@ -112,11 +112,7 @@ http::rendered_ptr encode_summary(const http::read_action& asked,
                                   const std::optional<reader_rights>& from) {
   auto [answer, is_filtered] =
       render_summary(asked, state, from ? from->who->get() : nullptr);
-  if (auto& peer = asked.query.peer; !peer.empty())
-    answer = with_peer_status(answer, storage::find_peer(state, peer), from);
-  return is_filtered && reports_filtering(asked)
-             ? with_flag(answer, "X-Consul-Results-Filtered-By-ACLs")
-             : answer;
+  return with_result_headers(answer, asked, state, from, is_filtered);
 }
 
 bool is_truncated(const model::read_answer& answer) {
@@ -137,6 +133,20 @@ http::rendered_ptr refused(const http::read_action& asked,
 bool reports_filtering(const http::read_action& read) {
   return !read.options.token.empty() &&
          read.options.token != model::anonymous_secret;
+}
+
+http::rendered_ptr with_result_headers(http::rendered_ptr response,
+                                       const http::read_action& read,
+                                       const storage::state& state,
+                                       const std::optional<reader_rights>& from,
+                                       bool hides_records) {
+  if (auto& peer = read.query.peer; !peer.empty())
+    response =
+        with_peer_status(response, storage::find_peer(state, peer), from);
+  // An empty list may also mean that the token lacks a permission.
+  if (hides_records && reports_filtering(read))
+    return with_flag(response, "X-Consul-Results-Filtered-By-ACLs");
+  return response;
 }
 
 job_size size_by(const std::function<bool(std::size_t factor)>& exceeds) {
@@ -172,8 +182,7 @@ http::rendered_ptr encode_read(const http::read_action& asked,
     if (!seen)
       return refusal(seen.failure());
     found = *std::move(seen);
-    is_filtered =
-        reports_filtering(asked) && std::visit(counter{}, found.records) < all;
+    is_filtered = std::visit(counter{}, found.records) < all;
   }
   storage::add_virtual_addresses(found.records, storage::mesh_of(state));
   if (merges_central_config(asked.query))
@@ -188,13 +197,11 @@ http::rendered_ptr encode_read(const http::read_action& asked,
   auto answer = asked.form == http::read_form::topology
                     ? render_topology(asked, state, *wanted)
                     : http::render(asked, *wanted);
-  if (auto& peer = asked.query.peer; !peer.empty())
-    answer = with_peer_status(answer, storage::find_peer(state, peer), from);
   if (is_truncated(*wanted))
-    return with_flag(answer, model::truncated_header);
-  // An empty list may also mean that a token does not do.
-  return is_filtered ? with_flag(answer, "X-Consul-Results-Filtered-By-ACLs")
-                     : answer;
+    return with_flag(with_result_headers(answer, asked, state, from, false),
+                     model::truncated_header);
+  return with_result_headers(std::move(answer), asked, state, from,
+                             is_filtered);
 }
 
 } // namespace praetor::actors

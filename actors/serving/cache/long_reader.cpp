@@ -11,7 +11,6 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include <algorithm>
-#include <ctime>
 #include <mutex>
 #include <unordered_map>
 

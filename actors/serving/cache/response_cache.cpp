@@ -3,6 +3,8 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/encode_read.hpp"
 #include "actors/serving/cache/long_reader.hpp"
+#include "actors/serving/execution.hpp"
+#include "actors/serving/views/record_reads.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/model/acl/read_scope.hpp"
@@ -98,12 +100,25 @@ http::rendered_ptr response_cache::find(const std::string& key,
   return found && found->version == version ? found->answer : nullptr;
 }
 
+// A list cannot go back cheaply, so it ignores the state that woke a query.
+std::optional<http::rendered_ptr>
+response_cache::list(const http::read_action& read, client_id client) {
+  auto state = newest();
+  auto rights = rights_of(read, *state);
+  if (auto denial = rights ? actors::refused(read, *rights) : nullptr)
+    return denial;
+  return records_->read(read, *state, rights, client, slow_ != nullptr);
+}
+
 http::rendered_ptr response_cache::answer(const http::read_action& asked,
                                           const storage::state& state,
                                           const client_lookup& client) {
   auto from = rights_of(asked, state);
   if (auto no = from ? actors::refused(asked, *from) : nullptr)
     return no;
+  if (asked.takes_records && records_)
+    if (auto listed = list(asked, client()))
+      return *listed;
   auto version = version_of(asked, state);
   auto& key = key_of(asked, from);
   if (asked.query.kind == model::query_kind::kv_get) {
@@ -134,9 +149,14 @@ void response_cache::answer_later(
   auto source = snapshots();
   long_read job{
       .run =
-          [=](const cancel_check& is_canceled) {
-            return encode_read(*asked, *source->newest().shared(), from,
-                               is_canceled);
+          [=, records = asked->takes_records ? records_ : nullptr](
+              const cancel_check& is_canceled) {
+            auto newest = source->newest().shared();
+            if (records)
+              if (auto listed =
+                      records->read(*asked, *newest, from, client, false))
+                return *listed;
+            return encode_read(*asked, *newest, from, is_canceled);
           },
       .size =
           [=] {
@@ -145,13 +165,34 @@ void response_cache::answer_later(
       .key = key.empty() ? "" : "read " + std::to_string(version) + ' ' + key,
       .is_reusable = !key.empty(),
       .client = client,
-      .presence = std::move(presence)};
+      .presence = presence};
   run_job(self, std::move(job), [=, this](const http::rendered_ptr& made) {
     // A refusal for want of room holds for this moment alone.
-    if (!key.empty() && made->status < 500)
+    if (!key.empty() && made->status < 500 && !made->records)
       note(key, {version, made}, [=] { return client; });
+    auto current = newest().shared();
+    if (from && !are_same_rights(from->who, rights_of(*asked, *current)->who))
+      return answer_later(self, asked, current, done, client, presence);
     done(made);
   });
+}
+
+void response_cache::derive(
+    const open_request& call, const derivation& wanted, long_read job,
+    const std::function<void(const http::rendered_ptr&)>& done) {
+  if (auto known = find(wanted.key, wanted.version))
+    return done(known);
+  auto client = [id = job.client] { return id; };
+  auto store = [=, this](const http::rendered_ptr& response) {
+    if (!wanted.key.empty() && response->status == 200)
+      note(wanted.key, {wanted.version, response}, client);
+    done(response);
+  };
+  if (wanted.is_quick || !slow_)
+    return store(count(job.run({}), client));
+  job.presence = call.presence();
+  run_job(call.actor(), std::move(job),
+          if_awaited<http::rendered_ptr>(call, store));
 }
 
 void response_cache::run_job(

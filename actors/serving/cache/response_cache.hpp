@@ -56,6 +56,9 @@ inline std::string_view verified_token(const http::read_action& read) {
   return read.is_allowed ? std::string_view() : read.options.token;
 }
 
+class record_reader;
+struct open_request;
+
 class response_cache {
 public:
   explicit response_cache(const std::shared_ptr<shared_state>& shared,
@@ -109,6 +112,24 @@ public:
   void run_job(caf::scheduled_actor* self, long_read job,
                const std::function<void(const http::rendered_ptr&)>& done);
 
+  /// Without this, no read responds with records.
+  void use_records(std::shared_ptr<record_reader> records) {
+    records_ = std::move(records);
+  }
+  record_reader* records() const { return records_.get(); }
+
+  /// A response that is built from records instead of the state.
+  struct derivation {
+    std::string key; // empty: it is not cached
+    std::uint64_t version = 0;
+    bool is_quick = false; // the job runs on this thread
+  };
+  /// Calls `done` with the cached response or the job's, unless the request is
+  /// no longer awaited.
+  void derive(const open_request& call, const derivation& wanted, long_read job,
+              const std::function<void(const http::rendered_ptr&)>& done);
+  http::rendered_ptr find(const std::string& key, modify_index version);
+
   /// The same answer, counted among those that clients have yet to read, or a
   /// refusal.
   http::rendered_ptr count(const http::rendered_ptr& answer,
@@ -132,7 +153,8 @@ private:
   /// The result is valid until the next call.
   const std::string& key_of(const http::read_action& read,
                             const std::optional<reader_rights>& from);
-  http::rendered_ptr find(const std::string& key, modify_index version);
+  std::optional<http::rendered_ptr> list(const http::read_action& read,
+                                         client_id client);
   bool is_worth_keeping(const std::string& key, modify_index version);
   void note(const std::string& key, item response, const client_lookup& client);
 
@@ -144,6 +166,7 @@ private:
   hot_keys keys_;
   std::string key_buffer_; // saves an allocation per read
   long_reader_actor slow_;
+  std::shared_ptr<record_reader> records_;
   rights_source servers_;
   /// Hashes of questions that were asked once of late.
   std::array<std::size_t, 1024> asked_once_{};

@@ -4,6 +4,7 @@
 #include "http/gzip.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/ip_address.hpp"
 
 #include <array>
 #include <cstdint>
@@ -69,6 +70,13 @@ bool takes_long_to_compress(const http::request& asked,
     return false;
   auto* accepts = asked.find_header(accepted_codings);
   return accepts && http::accepts_gzip(*accepts);
+}
+
+bool is_local_watch(const http::request& request, const std::string& address) {
+  auto parsed = parse_ip_address(address); // none for a Unix socket
+  auto text = parsed ? format_address(parsed->unmapped()) : "";
+  return (request.has_query("index") || request.has_query("cached")) &&
+         (!parsed || text.starts_with("127.") || text == "::1");
 }
 
 void drop_accepted_codings(http::request& asked) {

@@ -33,4 +33,8 @@ void compress(const open_request& call, response_cache& readers,
               client_id client, const http::rendered_ptr& plain,
               std::function<void(const http::rendered_ptr&)> done);
 
+/// A blocking or cached read from this host. Go clients accept gzip by default,
+/// and compressing each change would cost more than all other work for it.
+bool is_local_watch(const http::request& request, const std::string& address);
+
 } // namespace praetor::actors

@@ -100,6 +100,8 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
       is_stream_part(*response))
     return complete_request(self, response, source, matched);
   drop_accepted_codings(*active.request);
+  if (is_local_watch(*active.request, client_address(self->state)))
+    return complete_request(self, response, source, matched);
   if (auto cached = find_compressed(*response))
     return complete_request(self, cached, source, matched);
   active.stage = request_stage::responding{};

@@ -177,7 +177,7 @@ void respond_in_process(io::byte_stream& stream, const http::rendered& response,
 
 /// Returns false if the active request must be forwarded as it is.
 bool serve_from_view(http_session_state& session, const open_request& call,
-                     const http::routed& routed);
+                     http::routed& routed);
 
 /// Withdraws the request of a disconnected client.
 void cancel_view_request(const http_services& services, std::uint64_t ticket);

@@ -73,6 +73,7 @@ void respond_in_process(io::byte_stream& stream, const http::rendered& response,
       response, source && source->is_cache_only ? nullptr : source);
   if (response.body)
     reply.body = *response.body;
+  reply.records = response.records;
   static_cast<in_process_stream&>(stream).respond(std::move(reply));
 }
 

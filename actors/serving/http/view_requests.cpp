@@ -4,6 +4,8 @@
 #include "actors/serving/http/compression.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/views/agent_cache.hpp"
+#include "actors/serving/views/record_reads.hpp"
+#include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
 
 #include <caf/send.hpp>
@@ -11,8 +13,15 @@
 namespace praetor::actors {
 namespace {
 
-void send_view_result(const open_request& call, const http::request& request,
-                      const view_result& found) {
+// Of the agent's own clients, only `proxy_feeds` sends this header.
+bool is_proxy_query(http_session_state& session) {
+  return session.stream->is_in_process() &&
+         session.active().request->find_header("Cache-Control");
+}
+
+void send_view_result(http_session_state& session, const open_request& call,
+                      const std::string& key, const view_result& found) {
+  const auto& request = *session.active().request;
   auto& response = found.content->response();
   if (request.find_header("Accept-Encoding") && response->body &&
       response->body->size() <= quick_gzip_bytes_max)
@@ -20,7 +29,21 @@ void send_view_result(const open_request& call, const http::request& request,
   auto source = found.source.value_or(http::read_source{.is_cache_only = true});
   source.cache = found.cache;
   source.age = found.age;
-  call.answer(response, &source);
+  if (is_proxy_query(session)) {
+    // A copy would read the compressed body while another loop sets it.
+    auto stamped = std::make_shared<http::rendered>();
+    stamped->status = response->status;
+    stamped->headers = response->headers;
+    stamped->body = response->body;
+    stamped->records = response->records;
+    stamped->headers.push_back(
+        {view_protocol::rights_header, std::to_string(found.rights)});
+    return call.answer(stamped, &source);
+  }
+  if (!response->records)
+    return call.answer(response, &source);
+  session.active().stage = request_stage::executing{};
+  respond_with_records(call, *session.services->readers, key, response, source);
 }
 
 bool is_anonymous(const http_services& services, const http::request& request) {
@@ -52,14 +75,16 @@ void add_fetch_details(http_session_state& session, const open_request& call,
 } // namespace
 
 bool serve_from_view(http_session_state& session, const open_request& call,
-                     const http::routed& routed) {
-  const auto& action = routed.what;
+                     http::routed& routed) {
+  auto& action = routed.what;
   auto& services = *session.services;
   auto& active = session.active();
   auto& received = *active.request;
-  // Of the agent's own clients, only `proxy_feeds` sends this header.
-  bool is_from_proxy =
-      session.stream->is_in_process() && received.find_header("Cache-Control");
+  bool is_from_proxy = is_proxy_query(session);
+  // A server's proxies read its lists without a view.
+  if (auto* read = std::get_if<http::read_action>(&action);
+      read && is_from_proxy)
+    prefer_records(*read);
   if (!services.views || !(is_from_proxy || may_use_view(action)))
     return false;
   if (!std::holds_alternative<http::forward_action>(action) &&
@@ -73,7 +98,7 @@ bool serve_from_view(http_session_state& session, const open_request& call,
     services.count_request("cache.hit");
     if (services.has_no_state) // no server sees this request
       session.usage.count(services, received, routed, true);
-    send_view_result(call, received, *hit);
+    send_view_result(session, call, query->key, *hit);
     return true;
   }
   add_fetch_details(session, call, *query);
@@ -86,9 +111,10 @@ bool serve_from_view(http_session_state& session, const open_request& call,
         client_at(session.stream->peer_address() + model::fold(received.path));
   active.stage = request_stage::forwarded{
       query->request.ticket, request_stage::forwarded::relay::agent_cache};
-  auto on_result = [&session, call](const view_result& found) {
+  auto on_result = [&session, call,
+                    key = query->key](const view_result& found) {
     come_back(call, *session.services);
-    send_view_result(call, *session.active().request, found);
+    send_view_result(session, call, key, found);
   };
   request(call.actor(), services.views->actor(), at::read::value,
           *std::move(query))

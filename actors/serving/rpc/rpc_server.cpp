@@ -36,7 +36,7 @@ void expire_later(rpc_server_ptr self) {
 
 void check_views_later(rpc_server_ptr self) {
   auto& state = self->state;
-  if (state.views->needs_checks() && !state.views_timer)
+  if (!state.views_timer && state.views->needs_checks())
     state.views_timer =
         state.with->time->remind(self, stamp_check_interval, at::tick::value);
 }
@@ -220,7 +220,7 @@ void bypass_cache(http::action& action) {
 void execute_here(rpc_server_ptr self, const open_request& to,
                   http::action action, http::request& request,
                   std::optional<modify_index> min_index) {
-  if (auto rejection = self->state.views->begin(to, request))
+  if (auto rejection = self->state.views->begin(to, request, action))
     return to.answer(rejection);
   check_views_later(self);
   bypass_cache(action);

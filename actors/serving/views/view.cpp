@@ -127,6 +127,9 @@ std::size_t agent_view::bytes() const {
   if (snapshot_.content)
     if (auto& body = snapshot_.content->response()->body)
       total += body->capacity() * (query_.is_for_dns ? 3 : 1);
+  constexpr std::size_t leaf_bytes = 128;
+  if (auto list = records())
+    total += list->size() * leaf_bytes * (query_.is_for_dns ? 2 : 1);
   return total;
 }
 
@@ -185,15 +188,17 @@ void agent_view::respond(
 void agent_view::start_fetch(modify_index index, span wait,
                              const std::string& wait_text, instant now) {
   cancel_fetch(now);
+  if (snapshot_.misfits > 0) { // a server does not hold an inventory for long
+    index = 0;
+    wait = {};
+  }
   auto request = query_.request;
   request.ticket = context_.chance.next() | 1;
   // Some responses have an index only if the request has.
   request.target += "index=" + std::to_string(index);
   if (!wait_text.empty())
     request.target += "&wait=" + http::encode_query(wait_text);
-  bool has_base = snapshot_.content && !snapshot_.version.empty();
-  request.headers.push_back(
-      {view_protocol::version_header, has_base ? snapshot_.version : "0"});
+  add_base_headers(snapshot_, request);
   if (is_cached() && index > 0)
     request.headers.push_back({view_protocol::stamp_header, snapshot_.stamp});
   fetch_ = {request.ticket, index, now, now + wait};
@@ -236,8 +241,9 @@ void agent_view::on_reply(std::uint64_t ticket, const remote_reply& reply,
   end_fetch(now);
   if (has_clients())
     last_used_ = now;
-  auto snapshot =
-      read_view_reply(reply, snapshot_, context_.settings.budget, now);
+  auto snapshot = read_view_reply(reply, snapshot_, context_.settings.budget,
+                                  context_.records, now);
+  snapshot_.misfits += snapshot ? 0 : 1;
   if (!snapshot)
     snapshot_.version.clear(); // the next fetch gets the whole body
   else if (is_cached())
@@ -294,9 +300,11 @@ void agent_view::on_shared_reply(const pending_fetch& fetch,
     return waiting.is_covered && is_due ? std::optional(response)
                                         : std::nullopt;
   });
-  // Only a base for deltas is worth storing.
-  snapshot_ = is_view_data(reply) && !reply.version.empty() ? std::move(reply)
-                                                            : view_snapshot();
+  // Only a base for differences is worth storing. Records outlast a failover.
+  if (is_view_data(reply) && (reply.records() || !reply.version.empty()))
+    snapshot_ = std::move(reply);
+  else if (!is_temporary_failure(reply) || !records())
+    snapshot_ = {};
 }
 
 // -- cached views -------------------------------------------------------------

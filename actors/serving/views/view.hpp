@@ -31,6 +31,8 @@ inline constexpr span shared_fetch_renewal = std::chrono::seconds(1);
 
 struct view_settings {
   std::size_t bytes_max = std::size_t{64} << 20;
+  /// For the records, which views share and `bytes_max` does not include.
+  std::size_t record_bytes_max = std::size_t{256} << 20;
   /// Each cached view occupies a blocking query on a server.
   std::size_t views_max = 4096;
   span token_ttl = std::chrono::seconds(30);
@@ -67,6 +69,7 @@ struct view_context {
   view_settings settings;
   prng chance{1};
   view_output output;
+  storage::record_pool records = {};
 };
 
 class agent_view {
@@ -92,6 +95,7 @@ public:
   /// True if the view is idle or has nothing to offer.
   bool is_obsolete(instant now) const;
   std::size_t bytes() const;
+  model::record_set_ptr records() const { return snapshot_.records(); }
 
 private:
   struct client {

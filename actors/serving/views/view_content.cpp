@@ -1,6 +1,7 @@
 #include "actors/serving/views/view_content.hpp"
 
 #include "actors/serving/views/view_protocol.hpp"
+#include "http/json/base64.hpp"
 #include "http/options.hpp"
 #include "http/records/catalog/decode_instances.hpp"
 #include "http/replies.hpp"
@@ -16,6 +17,33 @@ std::string_view body_text(const http::rendered* response) {
   return response && response->body ? *response->body : std::string_view();
 }
 
+std::shared_ptr<http::rendered> response_head(const remote_reply& reply) {
+  auto response = std::make_shared<http::rendered>();
+  response->status = reply.status;
+  response->content_type = reply.content_type;
+  for (auto& header : reply.headers)
+    if (!header.name.starts_with("X-Praetor-View-") &&
+        header.name != "X-Cache" && header.name != "Age")
+      response->headers.push_back(header);
+  return response;
+}
+
+// Returns null for a patch that does not fit.
+http::rendered_ptr patched_response(const remote_reply& reply,
+                                    const view_snapshot& previous,
+                                    const storage::record_pool& pool) {
+  auto records = pool.apply(previous.records(), reply.body);
+  if (!records && records.failure().code == errc::conflict &&
+      previous.misfits < 2)
+    return nullptr;
+  if (!records)
+    return http::error_reply(500, records.failure().text);
+  auto response = response_head(reply);
+  response->content_type = "application/json";
+  response->records = *std::move(records);
+  return response;
+}
+
 // Returns null for a delta that does not fit.
 http::rendered_ptr view_response(const remote_reply& reply,
                                  std::string_view base) {
@@ -29,13 +57,7 @@ http::rendered_ptr view_response(const remote_reply& reply,
   if (!body)
     return nullptr;
   http::mark_remote(reply.status, reply.content_type, *body);
-  auto response = std::make_shared<http::rendered>();
-  response->status = reply.status;
-  response->content_type = reply.content_type;
-  for (auto& header : reply.headers)
-    if (!header.name.starts_with("X-Praetor-View-") &&
-        header.name != "X-Cache" && header.name != "Age")
-      response->headers.push_back(header);
+  auto response = response_head(reply);
   if (!body->empty() || !reply.content_type.empty())
     response->body = std::make_shared<const std::string>(*std::move(body));
   return response;
@@ -43,12 +65,24 @@ http::rendered_ptr view_response(const remote_reply& reply,
 
 } // namespace
 
+view_content::view_content(http::rendered_ptr response,
+                           const view_content* previous)
+    : response_(std::move(response)) {
+  if (!response_->records)
+    return;
+  instances_ = previous && previous->instances_
+                   ? previous->instances_
+                   : std::make_shared<instance_array>();
+  instances_->count_version();
+}
+
 void view_content::compress() const {
   std::call_once(compressed_, [this] { response_->compressed(); });
 }
 
-const std::shared_ptr<const dns::service_entries>&
-view_content::entries() const {
+std::shared_ptr<const dns::service_entries> view_content::entries() const {
+  if (instances_)
+    return instances_->entries_of(response_->records);
   std::call_once(decoded_, [this] {
     if (response_->status != 200)
       return;
@@ -58,21 +92,42 @@ view_content::entries() const {
   return entries_;
 }
 
+// After one misfit the agent lists its records, and after two it starts over.
+void add_base_headers(const view_snapshot& held, remote_request& fetch) {
+  const bool has_body = held.content && !held.version.empty();
+  fetch.headers.push_back(
+      {view_protocol::version_header, has_body ? held.version : "0"});
+  auto records = held.misfits < 2 ? held.records() : nullptr;
+  auto position = records ? records->identity : model::list_identity();
+  fetch.headers.push_back(
+      {view_protocol::records_header,
+       std::to_string(position.index) + '/' + std::to_string(position.digest)});
+  if (records && held.misfits == 1)
+    fetch.headers.push_back(
+        {view_protocol::inventory_header,
+         http::encode_base64(storage::make_inventory(*records))});
+}
+
 std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
                                              const view_snapshot& previous,
                                              const response_budget& budget,
+                                             const storage::record_pool& pool,
                                              instant now) {
   auto* old = previous.content ? previous.content->response().get() : nullptr;
-  auto response = view_response(reply, body_text(old));
+  auto response = reply.content_type == view_protocol::patch_type
+                      ? patched_response(reply, previous, pool)
+                      : view_response(reply, body_text(old));
   if (!response)
     return std::nullopt;
   view_snapshot snapshot;
   bool is_unchanged = old && old->status == response->status &&
                       old->headers == response->headers &&
+                      old->records == response->records &&
                       body_text(old) == body_text(response.get());
   snapshot.content = is_unchanged ? previous.content
                                   : std::make_shared<const view_content>(
-                                        budget ? budget(response) : response);
+                                        budget ? budget(response) : response,
+                                        previous.content.get());
   if (reply.is_read) {
     snapshot.source = reply.source;
     snapshot.index = reply.source.index;

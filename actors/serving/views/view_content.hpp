@@ -3,28 +3,31 @@
 // What a view stores, and how it is read from a server's reply.
 
 #include "actors/messages/remote.hpp"
+#include "actors/serving/views/instance_array.hpp"
 #include "http/rendered.hpp"
+#include "storage/state/views/record_patch.hpp"
 
 #include <mutex>
 
 namespace praetor::actors {
 
-/// An encoded response that all threads share, and the forms that are derived
-/// from it on first use.
+/// A response that all threads share, with a body or with records, and the
+/// forms that are derived from it on first use.
 class view_content {
 public:
-  explicit view_content(http::rendered_ptr response)
-      : response_(std::move(response)) {}
+  explicit view_content(http::rendered_ptr response,
+                        const view_content* previous = nullptr);
 
   const http::rendered_ptr& response() const { return response_; }
   /// Must precede any use of `response()->compressed()`, whose first call is
   /// not thread-safe.
   void compress() const;
-  /// The body as records for DNS; null if it cannot be decoded.
-  const std::shared_ptr<const dns::service_entries>& entries() const;
+  /// The instances for DNS; null if a body cannot be decoded.
+  std::shared_ptr<const dns::service_entries> entries() const;
 
 private:
   http::rendered_ptr response_;
+  std::shared_ptr<instance_array> instances_; // of the records
   mutable std::once_flag compressed_;
   mutable std::once_flag decoded_;
   mutable std::shared_ptr<const dns::service_entries> entries_;
@@ -40,17 +43,27 @@ struct view_snapshot {
   std::string version;    // empty: the server cannot send a delta against it
   std::string stamp;      // empty from a server of an earlier release
   instant valid_until = instant::max(); // when the ACL token expires
+  /// The patches in a row that were for another version of the records.
+  int misfits = 0;
+
+  model::record_set_ptr records() const {
+    return content ? content->response()->records : nullptr;
+  }
 };
+
+/// Names what the agent has, so that the server can send only the difference.
+void add_base_headers(const view_snapshot& held, remote_request& fetch);
 
 /// Accounts for a new response. It may return an error instead.
 using response_budget =
     std::function<http::rendered_ptr(const http::rendered_ptr&)>;
 
-/// Returns nothing if the reply is a delta that does not fit `previous`. An
-/// unchanged response has the same `content` as `previous`.
+/// Returns nothing if the reply is a difference that does not fit `previous`.
+/// An unchanged response has the same `content` as `previous`.
 std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
                                              const view_snapshot& previous,
                                              const response_budget& budget,
+                                             const storage::record_pool& pool,
                                              instant now);
 
 } // namespace praetor::actors

@@ -2,11 +2,20 @@
 
 // How an agent fetches its views. A fetch is a forwarded HTTP request with the
 // headers below, and a subscription is a series of blocking fetches. A server
-// of an earlier release ignores the headers and sends whole responses.
+// of an earlier release ignores the headers that it does not know.
 
 #include <string_view>
 
 namespace praetor::actors::view_protocol {
+
+/// In a request: "INDEX/DIGEST" of the records that the agent has, or "0/0".
+/// If the result is a list of records, the response then has `patch_type`.
+inline constexpr const char* records_header = "X-Praetor-View-Records";
+inline constexpr const char* patch_type = "application/x-praetor-records-1";
+
+/// In a request that does not block: the hashes of the agent's records in
+/// Base64, because the last patch was for another version of them.
+inline constexpr const char* inventory_header = "X-Praetor-View-Inventory";
 
 /// In a request: the version of the body that the agent has, or "0". In a
 /// response: the version of its body, if the server has retained it.
@@ -23,6 +32,9 @@ inline constexpr int reset_status = 205;
 
 /// In a response: the time until the ACL token expires, if it does.
 inline constexpr const char* expiry_header = "X-Praetor-View-Expiry";
+
+/// In a view's response to the agent's proxies: a hash of the stamp's rights.
+inline constexpr const char* rights_header = "X-Praetor-View-Rights";
 
 /// The rights in a stamp if ACLs are disabled.
 inline constexpr std::string_view no_acls = "open";

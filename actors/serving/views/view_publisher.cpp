@@ -1,6 +1,7 @@
 #include "actors/serving/views/view_publisher.hpp"
 
 #include "actors/serving/execution.hpp"
+#include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/serving/views/view_query.hpp"
 #include "http/options.hpp"
@@ -96,7 +97,8 @@ std::optional<span> time_to_expiry(const serving_parts& with,
 } // namespace
 
 http::rendered_ptr view_publisher::begin(const open_request& call,
-                                         const http::request& request) {
+                                         const http::request& request,
+                                         http::action& action) {
   auto* version = request.find_header(view_protocol::version_header);
   if (!version)
     return nullptr;
@@ -106,6 +108,11 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
   added = {token, base ? *base : 0, view_stamp(with_, token),
            call.client(with_.access && verifies_token(request) ? token : "")};
   bodies_.retain(added.base, token, with_.time->now());
+  if (auto* read = std::get_if<http::read_action>(&action))
+    if (auto held = patch_base_of(request, read->options.index > 0)) {
+      added.records = *std::move(held);
+      prefer_records(*read);
+    }
   auto* stamp = request.find_header(view_protocol::stamp_header);
   if (!stamp)
     return nullptr;
@@ -125,6 +132,21 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
 bool view_publisher::defer(const open_request& call,
                            const http::rendered_ptr& response,
                            const http::read_source* source) {
+  if (response->records) {
+    PRAETOR_ASSERT(source);
+    auto& pending = fetches_.at(call.number);
+    pending.was_deferred = true;
+    // Proxies take a patch as proof that the permissions are unchanged.
+    if (auto stamp = pending.subscription ? view_stamp(with_, pending.token)
+                                          : pending.stamp;
+        std::exchange(pending.stamp, stamp) != stamp) {
+      call.answer(http::empty_reply(view_protocol::reset_status));
+      return true;
+    }
+    send_patch(call, *with_.readers, std::exchange(pending.records, {}),
+               *response, *source);
+    return true;
+  }
   auto body = response->body;
   if (response->status != 200 || !body || body->size() <= quick_delta_bytes_max)
     return false;
@@ -179,7 +201,7 @@ void view_publisher::finish(std::uint64_t call, remote_reply& head,
   if (auto remaining = time_to_expiry(with_, ended.token))
     headers.push_back(
         {view_protocol::expiry_header, format_duration(*remaining)});
-  if (head.status != 200)
+  if (head.status != 200 || head.content_type == view_protocol::patch_type)
     return;
   auto encoded = bodies_.encode(body, ended.base, ended.token,
                                 with_.time->now(), ended.client);
@@ -209,7 +231,15 @@ void view_publisher::note_changed_tokens() {
   checked_tokens_ = newest->acl.tokens();
 }
 
+bool view_publisher::needs_checks() const {
+  auto* records = with_.readers->records();
+  return subscriptions_.used() > 0 || bodies_.bytes() > 0 ||
+         (records && records->lists().bytes() > 0);
+}
+
 std::vector<std::uint64_t> view_publisher::check() {
+  if (auto* records = with_.readers->records())
+    records->lists().expire(with_.time->now());
   bodies_.trim(with_.time->now());
   note_changed_tokens();
   auto inputs = stamp_inputs(with_);

@@ -5,6 +5,7 @@
 
 #include "actors/serving/open_request.hpp"
 #include "actors/serving/serving.hpp"
+#include "actors/serving/views/patch_sender.hpp"
 #include "actors/serving/views/sent_bodies.hpp"
 #include <set>
 
@@ -24,21 +25,19 @@ public:
   /// Registers the request if it fetches a view. Returns null, or the response
   /// to send instead of executing the request.
   http::rendered_ptr begin(const open_request& call,
-                           const http::request& request);
-  /// Returns true if the response needs a delta that takes long. The call is
-  /// then answered again once CAF's pool has computed it.
+                           const http::request& request, http::action& action);
+  /// Returns true if the response has records, or needs a delta that takes
+  /// long. The call is then answered again with the patch or the delta.
   bool defer(const open_request& call, const http::rendered_ptr& response,
              const http::read_source* source);
   /// Ends any call. For a fetch, adds the headers and may replace `body` with a
   /// delta.
   void finish(std::uint64_t call, remote_reply& head,
               sent_bodies::body_ptr& body);
-  /// Drops expired bodies, and returns the subscriptions that must be reset.
+  /// Drops expired bodies and lists, and returns the subscriptions to reset.
   std::vector<std::uint64_t> check();
   /// False while `check` has nothing to do.
-  bool needs_checks() const {
-    return subscriptions_.used() > 0 || bodies_.bytes() > 0;
-  }
+  bool needs_checks() const;
 
 private:
   struct fetch {
@@ -49,6 +48,7 @@ private:
     client_id client{};
     quota_lease subscription; // null for a single fetch
     bool was_deferred = false;
+    patch_base records = {};
   };
 
   /// Adds the tokens that were written since the last call to `unchecked_`.

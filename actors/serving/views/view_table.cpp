@@ -41,7 +41,9 @@ void view_table::on_reply(const std::string& key, std::uint64_t ticket,
   auto& view = entry->second.view;
   view.on_reply(ticket, reply, now);
   // One huge response must not displace all others.
-  if (view.bytes() > context_.settings.bytes_max / 2)
+  if (auto records = view.records();
+      view.bytes() > context_.settings.bytes_max / 2 ||
+      (records && records->weight > context_.settings.record_bytes_max / 4 * 3))
     view.evict();
   account(entry, now);
   enforce_limits(now);
@@ -69,8 +71,14 @@ void view_table::account(slot_map::iterator entry, instant now) {
   bytes_ -= changed.bytes;
   changed.bytes = is_stored ? changed.view.bytes() : 0;
   bytes_ += changed.bytes;
-  // A view is charged for the larger of its parts of the two limits.
-  auto cost_min = context_.settings.bytes_max / context_.settings.views_max;
+  auto records = is_stored ? changed.view.records() : nullptr;
+  context_.records.replace(std::exchange(changed.records, records), records);
+  // A view is charged for the largest of its parts of the three limits.
+  const auto& limits = context_.settings;
+  auto cost_min = std::max(limits.bytes_max / limits.views_max,
+                           records ? records->weight * limits.bytes_max /
+                                         limits.record_bytes_max
+                                   : 0);
   if (is_stored)
     stored_.put(&key, changed.client, std::max(changed.bytes, cost_min));
   else
@@ -98,6 +106,7 @@ void view_table::enforce_limits(instant now) {
   while (anonymous_.largest_share() > anonymous_views_per_path_max)
     evict(anonymous_.victim());
   while (bytes_ > context_.settings.bytes_max ||
+         context_.records.weight() > context_.settings.record_bytes_max ||
          stored_.size() > context_.settings.views_max)
     evict(stored_.victim());
 }

@@ -38,7 +38,7 @@ public:
     return deadlines_.empty() ? instant::max() : deadlines_.begin()->first;
   }
   std::size_t size() const { return views_.size(); }
-  std::size_t bytes() const { return bytes_; }
+  std::size_t bytes() const { return bytes_ + context_.records.weight(); }
 
 private:
   struct slot {
@@ -47,6 +47,7 @@ private:
     std::size_t bytes = 0;
     client_id client{}; // that has created the view
     std::optional<client_id> anonymous_path = {};
+    model::record_set_ptr records = {}; // as the pool counts them
   };
   using slot_map = std::unordered_map<std::string, slot>;
 

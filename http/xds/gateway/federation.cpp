@@ -25,7 +25,7 @@ void add_local_servers(mesh& source, federation_targets& targets) {
   };
   targets.local_pattern = name_of("*");
   for (const auto& server :
-       source.read("/v1/health/service/consul", read_servers)) {
+       source.read("/v1/health/service/consul", read_servers, list_servers)) {
     targets.local_servers[name_of(server.node)].push_back(server.endpoint);
     targets.local_servers[name_of(gossip::any_server)].push_back(
         server.endpoint);

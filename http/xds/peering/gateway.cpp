@@ -151,8 +151,8 @@ std::uint16_t port_or(const std::string& text, std::uint16_t port) {
 // Any server accepts a peering stream, and relays it to the leader.
 void add_local_servers(plan& to, named_chains& chains) {
   instances servers;
-  for (const auto& server :
-       to.mesh.read("/v1/health/service/consul?passing", read_servers))
+  for (const auto& server : to.mesh.read("/v1/health/service/consul?passing",
+                                         read_servers, list_servers))
     servers.push_back({server.node_address,
                        port_or(server.grpc_tls_port, default_peering_port)});
   if (servers.empty())

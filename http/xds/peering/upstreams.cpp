@@ -18,7 +18,8 @@ std::string imported_proxies_question(const model::chain_target& where) {
 
 // The peer has written this, so no value can be trusted.
 const settings& imported_config(mesh& all, const model::chain_target& where) {
-  return all.read(imported_proxies_question(where), read_first_config);
+  return all.read(imported_proxies_question(where), read_first_config,
+                  first_config);
 }
 
 } // namespace

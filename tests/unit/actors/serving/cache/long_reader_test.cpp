@@ -5,6 +5,7 @@
 #include "http/replies.hpp"
 #include "storage/state/read_cost.hpp"
 #include "tests/support/stand_ins.hpp"
+#include "tests/unit/actors/serving/http/session_world.hpp"
 
 #include <doctest/doctest.h>
 
@@ -64,6 +65,27 @@ struct long_fixture {
             .presence = std::move(presence)});
   }
 };
+
+TEST_CASE_FIXTURE(session_world::access_fixture,
+                  "a queued read hides what is written after a revocation") {
+  response_cache guarded(raft.readers, &access);
+  guarded.leave_long_to(spawn_long_reader(world.system(), nullptr, 1));
+  auto read = long_fixture::asks("web/");
+  read->options.token = "10000000-0000-4000-8000-000000000004";
+  auto when_queued = guarded.newest().shared();
+  change(model::acl_remove{model::acl_remove::kind::token,
+                           "10000000-0000-4000-8000-000000000003"});
+  raft.set_key("web/password", "new");
+  auto client = world.stand_in<state_listener_actor>(
+      [](auto*) { return caf::message_handler{}; });
+  int status = 0;
+  world.inside(client, [&] {
+    guarded.answer_later(caf::actor_cast<caf::scheduled_actor*>(client), read,
+                         when_queued,
+                         [&](auto& response) { status = response->status; });
+  });
+  CHECK(status == 403);
+}
 
 TEST_CASE_FIXTURE(long_fixture, "a large answer is shared as long as somebody "
                                 "reads it, and counted") {

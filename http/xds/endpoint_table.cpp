@@ -1,0 +1,61 @@
+#include "http/xds/endpoint_table.hpp"
+
+#include "http/xds/mesh.hpp"
+#include "http/xds/parts.hpp"
+
+#include <algorithm>
+
+namespace praetor::http::xds {
+
+void endpoint_table::update(const model::record_set_ptr& records) {
+  // Each change moves the rest of the table.
+  constexpr std::size_t changes_max = 256;
+  std::size_t changes = 0;
+  auto endpoint_for = [&](const model::listed_record_ptr& record) {
+    return record ? endpoint_of(*record, records->form, only_passing_, false)
+                  : std::nullopt;
+  };
+  const bool is_reusable = version_ && version_->form == records->form;
+  if (is_reusable)
+    records->each_change_since(version_.get(), [&](auto& before, auto& after) {
+      if (++changes > changes_max)
+        return;
+      if (auto removed = endpoint_for(before))
+        erase(*removed);
+      if (auto added = endpoint_for(after))
+        insert(find(*added), *added);
+    });
+  if (!is_reusable || changes > changes_max) {
+    *this = endpoint_table(only_passing_);
+    for (const auto& endpoint : list_endpoints(*records, only_passing_, false))
+      insert({rows_.end(), encoded_.size()}, endpoint);
+  }
+  version_ = records;
+}
+
+endpoint_table::position endpoint_table::find(const instance& endpoint) {
+  position found{std::ranges::partition_point(
+      rows_, [&](const row& entry) { return *entry.endpoint < endpoint; })};
+  for (auto earlier = rows_.begin(); earlier != found.at; ++earlier)
+    found.offset += earlier->size;
+  return found;
+}
+
+void endpoint_table::insert(position where, const instance& endpoint) {
+  auto field = endpoint_field(endpoint);
+  encoded_.insert(where.offset, field.bytes());
+  rows_.insert(where.at,
+               {std::make_unique<instance>(endpoint), field.bytes().size()});
+  special_ += is_plain_endpoint(endpoint) ? 0 : 1;
+}
+
+void endpoint_table::erase(const instance& endpoint) {
+  auto [at, offset] = find(endpoint);
+  if (at == rows_.end() || *at->endpoint != endpoint)
+    return; // a server has sent different records with one hash
+  encoded_.erase(offset, at->size);
+  rows_.erase(at);
+  special_ -= is_plain_endpoint(endpoint) ? 0 : 1;
+}
+
+} // namespace praetor::http::xds
