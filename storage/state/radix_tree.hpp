@@ -60,6 +60,20 @@ public:
     return added;
   }
 
+  /// The value at the key, to be changed in place; a default value is added if
+  /// there is none. Valid until this tree is changed or copied.
+  Value& edit(std::string_view key) {
+    static_assert(std::is_same_v<Stamps, no_stamps>);
+    if (!find(key))
+      put(key, {});
+    auto* at = &root_.own();
+    while (key.size() > at->prefix().size()) {
+      key.remove_prefix(at->prefix().size());
+      at = &at->children()[position(*at, key[0])].own();
+    }
+    return at->value;
+  }
+
   /// Removes the key; false if there was none.
   bool erase(std::string_view key) {
     if (!find(key))
@@ -421,21 +435,13 @@ private:
                                                           : nullptr;
   }
 
-  // What is below a place and begins with that byte.
-  static place below(const place& one, char first) {
-    if (!one.at)
-      return {};
-    if (!one.part.empty())
-      return one.part[0] == first ? one : place{};
-    auto* found = child(*one.at, first);
-    return found ? here(*found) : place{};
+  // The first byte of each branch below a place, in ascending order.
+  static std::string_view branches(const place& from) {
+    return from.at && from.part.empty() ? from.at->firsts()
+                                        : from.part.substr(0, 1);
   }
-
-  static void add_firsts(const place& one, std::string& to) {
-    if (one.at && !one.part.empty())
-      to += one.part[0];
-    else if (one.at)
-      to += one.at->firsts();
+  static place branch(const place& from, std::size_t number) {
+    return from.part.empty() ? here(from.at->children()[number]) : from;
   }
 
   template <class Visitor>
@@ -453,15 +459,21 @@ private:
     auto* after = value_of(now);
     if (before && after ? !(*before == *after) : before || after)
       visit(std::as_const(key), before, after);
-    std::string firsts;
-    add_firsts(old, firsts);
-    add_firsts(now, firsts);
-    std::sort(firsts.begin(), firsts.end(), [](char a, char b) {
-      return static_cast<unsigned char>(a) < static_cast<unsigned char>(b);
-    });
-    firsts.erase(std::unique(firsts.begin(), firsts.end()), firsts.end());
-    for (char first : firsts)
-      compare(below(old, first), below(now, first), key, visit);
+    auto byte_at = [](std::string_view bytes, std::size_t i) {
+      return i < bytes.size() ? static_cast<unsigned char>(bytes[i]) : 256;
+    };
+    auto left = branches(old);
+    auto right = branches(now);
+    for (std::size_t i = 0, j = 0; i < left.size() || j < right.size();) {
+      auto order = byte_at(left, i) - byte_at(right, j);
+      // Skipping a shared child here avoids a cache miss for its prefix.
+      if (order != 0 || !old.part.empty() || !now.part.empty() ||
+          &*old.at->children()[i] != &*now.at->children()[j])
+        compare(order <= 0 ? branch(old, i) : place{},
+                order >= 0 ? branch(now, j) : place{}, key, visit);
+      i += order <= 0 ? 1 : 0;
+      j += order >= 0 ? 1 : 0;
+    }
     key.resize(length);
   }
 

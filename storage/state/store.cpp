@@ -228,6 +228,7 @@ private:
   void change_catalog(const Command& command) {
     std::vector<model::session> ended;
     model::change_set changed;
+    changed.topics.reserve(16);
     auto ok = on_.catalog.apply(at_, command, changed, ended);
     if (!ok)
       return refuse(ok.failure());

@@ -22,9 +22,10 @@ void update_catalog_index(Tree& index, const Pointer& old, const Pointer& next,
     index.put(next_key, next);
 }
 
+// Apart from the tags, which are updated separately.
 bool is_counted_alike(const model::service& a, const model::service& b) {
   PRAETOR_ASSERT(a.created == b.created);
-  return a.name == b.name && a.kind == b.kind && a.tags == b.tags &&
+  return a.name == b.name && a.kind == b.kind &&
          a.connect_native == b.connect_native &&
          a.proxy->destination_id == b.proxy->destination_id;
 }
@@ -91,6 +92,10 @@ void catalog_table::store(const service_ptr& old, const service_ptr& next) {
     count_sidecars(either, count_change::remove);
     if (old)
       count_instance(*old, count_change::remove);
+  } else if (old->tags != next->tags) {
+    census_.retag(*old, *next);
+    if (!owner_of(*old))
+      instance_census_.retag(*old, *next);
   }
   update_catalog_index(services_, old, next, [&](auto&) { return key; });
   update_catalog_index(by_address_, old, next, [&](auto& record) {

@@ -9,7 +9,11 @@ namespace praetor::storage {
 // The bytes 0 and 1 of a part become 1 1 and 1 2. No part can then contain the
 // separator, and keys still sort by their parts.
 std::string record_key(std::initializer_list<std::string_view> parts) {
+  auto size = parts.size();
+  for (auto part : parts)
+    size += part.size();
   std::string key;
+  key.reserve(size);
   bool first = true;
   for (auto part : parts) {
     if (!first)

@@ -319,17 +319,33 @@ void catalog_table::transition::end_sessions_with_check(
     end_session(session);
 }
 
+// Must cover every error of `put_node`, `put_service` and `put_check`.
+bool catalog_table::may_reject(const model::catalog_register& command) const {
+  const auto& instance = command.service;
+  auto is_invalid = [&](const model::check& given) {
+    const auto& owner = given.service_id;
+    return given.id.empty() ||
+           !(owner.empty() || (instance && instance->id == owner) ||
+             service(command.node.name, owner));
+  };
+  auto old = command.node.id.empty() ? nullptr : node(command.node.name);
+  return (old && old->id != command.node.id) ||
+         (instance && instance->id.empty()) ||
+         std::ranges::any_of(command.checks, is_invalid);
+}
+
 status catalog_table::apply(modify_index at,
                             const model::catalog_register& command,
                             model::change_set& changes,
                             std::vector<model::session>& ended) {
   transition step{*this, at, changes, &ended};
   auto folded = fold(command.node.name);
-  // A refused command must leave nothing behind. The copy shares everything
-  // with this table until it changes, and replaces it after an error.
-  auto before = *this;
+  // A rejected command must leave nothing behind. While the copy exists, every
+  // update has to copy its path, so the usual registration does without.
+  auto before = may_reject(command) ? std::optional(*this) : std::nullopt;
   auto undo = [&](std::string prefix, const error& why) {
-    *this = before;
+    PRAETOR_ASSERT(before);
+    *this = *before;
     ended.clear();
     changes = {};
     return fail(why.code, std::move(prefix) + why.text);

@@ -215,6 +215,8 @@ private:
   static std::string address_prefix(std::string_view address);
   static std::string name_prefix(std::string_view name);
 
+  /// False only if applying the command is certain to succeed.
+  bool may_reject(const model::catalog_register& command) const;
   bool remove_coordinates(const std::string& folded_node);
   /// The tags of the instances with exactly that name, as they first occur.
   std::vector<std::string> tags_of(const std::string& name,

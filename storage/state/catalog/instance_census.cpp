@@ -27,11 +27,7 @@ void instance_census::update(const model::service& instance,
                              const model::check_list& checks,
                              count_change change) {
   const auto& name = owner ? owner->name : instance.name;
-  const auto* old = services_.find(name);
-  PRAETOR_ASSERT(old || change == count_change::add);
-  auto counts = old ? *old : service_counts();
-  // Without this second reference, unshared counts change in place.
-  services_.put(name, {});
+  auto& counts = services_.edit(name);
   if (owner) {
     counts.sidecars.update(instance.name, change);
   } else {
@@ -45,20 +41,21 @@ void instance_census::update(const model::service& instance,
     for (const auto& check : checks)
       counts.check_types.update(check->type, change);
   }
-  if (counts.kinds.size() + counts.sidecars.size() > 0)
-    services_.put(name, std::move(counts));
-  else
+  if (counts.kinds.size() + counts.sidecars.size() == 0)
     services_.erase(name);
 }
 
 void instance_census::update(const model::service& instance,
                              const model::check& check, count_change change) {
   PRAETOR_ASSERT(check.service_id == instance.id);
-  const auto* old = services_.find(instance.name);
-  PRAETOR_ASSERT(old);
-  auto counts = *old;
+  auto& counts = services_.edit(instance.name);
+  PRAETOR_ASSERT(counts.kinds.size() > 0);
   counts.check_types.update(check.type, change);
-  services_.put(instance.name, std::move(counts));
+}
+
+void instance_census::retag(const model::service& old,
+                            const model::service& next) {
+  services_.edit(old.name).tags.replace(old.tags, next.tags);
 }
 
 } // namespace praetor::storage

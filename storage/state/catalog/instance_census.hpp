@@ -29,6 +29,8 @@ public:
   /// For a check of an instance that is not a sidecar.
   void update(const model::service& instance, const model::check& check,
               count_change change);
+  /// For an instance that is not a sidecar, and retains its name and kind.
+  void retag(const model::service& old, const model::service& next);
 
   /// By name, as it is written.
   const radix_tree<service_counts>& services() const { return services_; }

@@ -19,6 +19,19 @@ public:
       counts_.erase(name);
   }
 
+  /// Removes the names in `old` and adds those in `next`.
+  void replace(const std::vector<std::string>& old,
+               const std::vector<std::string>& next) {
+    for (std::size_t i = 0; i < std::max(old.size(), next.size()); ++i) {
+      if (i < old.size() && i < next.size() && old[i] == next[i])
+        continue;
+      if (i < next.size())
+        update(next[i], count_change::add);
+      if (i < old.size())
+        update(old[i], count_change::remove);
+    }
+  }
+
   std::size_t count(std::string_view name) const {
     const auto* found = counts_.find(name);
     return found ? *found : 0;

@@ -4,39 +4,29 @@
 // that a list of services need not look at all instances.
 
 #include "protocol/model/command.hpp"
-#include "storage/state/radix_tree.hpp"
+#include "storage/state/catalog/name_counts.hpp"
 
 namespace praetor::storage {
 
 class tag_census {
 public:
   void add(const model::service& instance) {
-    auto* old = services_.find(instance.name);
-    auto counts = old ? *old : service_counts();
+    auto& counts = services_.edit(instance.name);
     ++counts.instances;
-    for (auto& tag : instance.tags) {
-      auto* uses = counts.tags.find(tag);
-      counts.tags.put(tag, uses ? *uses + 1 : 1);
-    }
-    services_.put(instance.name, std::move(counts));
+    counts.tags.replace({}, instance.tags);
   }
 
   void remove(const model::service& instance) {
-    auto* old = services_.find(instance.name);
-    PRAETOR_ASSERT(old && old->instances > 0);
-    auto counts = *old;
-    for (auto& tag : instance.tags) {
-      auto* uses = counts.tags.find(tag);
-      PRAETOR_ASSERT(uses);
-      if (*uses > 1)
-        counts.tags.put(tag, *uses - 1);
-      else
-        counts.tags.erase(tag);
-    }
-    if (--counts.instances > 0)
-      services_.put(instance.name, std::move(counts));
-    else
+    auto& counts = services_.edit(instance.name);
+    PRAETOR_ASSERT(counts.instances > 0);
+    counts.tags.replace(instance.tags, {});
+    if (--counts.instances == 0)
       services_.erase(instance.name);
+  }
+
+  /// Both versions must have the same name.
+  void retag(const model::service& old, const model::service& next) {
+    services_.edit(old.name).tags.replace(old.tags, next.tags);
   }
 
   /// Visits (name, number of its different tags) in byte order.
@@ -56,7 +46,7 @@ public:
 private:
   struct service_counts {
     std::size_t instances = 0;
-    radix_tree<std::size_t> tags;
+    name_counts tags;
   };
   radix_tree<service_counts> services_; // by name, as it is written
 };

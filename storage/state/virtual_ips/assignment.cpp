@@ -96,7 +96,7 @@ virtual_ip_assigner::virtual_ip_assigner(const state& before)
     : restored_(before.restored) {
   if (!mesh_of(before).virtual_ips.is_enabled())
     return;
-  services_ = before.catalog.records().services;
+  services_ = before.catalog.service_records();
   mesh_ = before.mesh;
 }
 
@@ -109,7 +109,8 @@ void virtual_ip_assigner::update(state& after, modify_index at,
   static const mesh_table empty;
   const auto& before = mesh_ ? *mesh_ : empty;
   virtual_ip_candidates names;
-  names.compare(services_, after.catalog.records().services);
+  names.compare<decltype(services_)>(services_,
+                                     after.catalog.service_records());
   names.compare(before.entry_records(), after.mesh->entry_records());
   names.compare(before.intention_records(), after.mesh->intention_records());
   // A local record must not affect the address of an imported service.

@@ -153,6 +153,18 @@ TEST_CASE("two versions differ by exactly what was changed between them") {
   }
 }
 
+TEST_CASE("editing a value leaves the copies of the tree unchanged") {
+  storage::radix_tree<int> edited;
+  for (const auto* key : {"ab", "a", "", "abc", "ab", "a", ""}) {
+    const auto copy = edited;
+    const auto before = copy.get(key);
+    ++edited.edit(key);
+    CHECK(edited.get(key) == before + 1);
+    CHECK(copy.get(key) == before);
+  }
+  CHECK(edited.size() == 4);
+}
+
 TEST_CASE("a visit ends when the visitor has seen enough") {
   tree made;
   for (auto* key : {"a", "ab", "abc", "b"})
