@@ -31,12 +31,15 @@ bool looks_binary(std::string_view value) {
 // A version is usually encoded twice: in the block of the change that wrote it,
 // and in that of the change that replaced it. Sharing the record takes less
 // memory if its value is incompressible and larger than the record's overhead.
-bool is_shared_record(model::change_kind kind, const void* record) {
+bool is_shared_record(const sized_change& item, const void* record) {
+  const auto kind = item.change.kind;
   constexpr std::size_t record_overhead_bytes = 320;
   if (kind == model::change_kind::key) {
     const auto& value = static_cast<const model::kv_entry*>(record)->value;
     if (value.size() > record_overhead_bytes && looks_binary(value))
       return true;
+  } else if (item.weight <= small_record_bytes_max) {
+    return false; // saves encoding the record to learn its size
   }
   return is_large_record(kind, record);
 }
@@ -63,10 +66,10 @@ public:
     }
     if (change.kind == model::change_kind::restore)
       return;
-    if (change.before && is_shared_record(change.kind, change.before.get()))
+    if (change.before && is_shared_record(item, change.before.get()))
       block_.large_bytes_ += item.cost;
-    add_record(change.kind, change.before);
-    add_record(change.kind, change.after);
+    add_record(item, change.before);
+    add_record(item, change.after);
   }
 
 private:
@@ -86,10 +89,11 @@ private:
     return number.has_value();
   }
 
-  void add_record(model::change_kind kind, const record_ptr& record) {
+  void add_record(const sized_change& item, const record_ptr& record) {
+    const auto kind = item.change.kind;
     if (add_reference(record.get()))
       return;
-    if (is_shared_record(kind, record.get())) {
+    if (is_shared_record(item, record.get())) {
       add_tag(block_item::large);
       block_.large_records_.push_back({kind, record});
       return;

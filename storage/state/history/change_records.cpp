@@ -18,9 +18,8 @@ constexpr std::uint64_t allocation_bytes = 40;
 // The least that the texts of a record take, each in a block of its own.
 constexpr std::uint64_t usual_text_bytes = 256;
 
-// Keys have the lower limit because they are written at the highest rates.
+// Keys have a lower limit because they are written at the highest rates.
 constexpr std::uint64_t small_entry_bytes_max = 1280;
-constexpr std::uint64_t small_record_bytes_max = 4096;
 
 template <class Record>
 void write_fields(model::archive::writer& out, const Record& record) {

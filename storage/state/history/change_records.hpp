@@ -20,6 +20,8 @@ std::uint64_t change_cost(const model::change& change);
 /// Whether the history shares the record instead of encoding it. Copying and
 /// compressing a large record would delay writes.
 bool is_large_record(model::change_kind kind, const void* record);
+/// Its limit on `version_bytes`, for other records than keys.
+inline constexpr std::uint64_t small_record_bytes_max = 4096;
 
 /// The encoding in snapshots.
 void encode_record(model::archive::writer& out, model::change_kind kind,
