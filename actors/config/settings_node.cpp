@@ -52,7 +52,8 @@ constexpr setting node_table[] = {
           "not count towards the quorum."),
     RELOADED("raft_snapshot_threshold", config.raft_snapshot_threshold,
              "Number of new Raft log entries that triggers a snapshot. 0 means "
-             "16384."),
+             "16384, or up to 500000 while the log is smaller than the last "
+             "snapshot and raft_snapshot_interval is 0s."),
     RELOADED(
         "raft_snapshot_interval", config.raft_snapshot_interval,
         "Minimum time between Raft snapshots, unless the log grows by more "

@@ -11,6 +11,9 @@ struct snapshot_rules {
   /// Entries since the last snapshot that make another one due (Consul's
   /// default).
   std::uint64_t entries = 16384;
+  /// Up to this many entries, the log must also be as large as the last
+  /// snapshot. Beyond, replaying small entries would delay a restart too much.
+  std::uint64_t postponed_entries_max = 500'000;
   /// Time between two snapshots, unless the log outgrows the limit below: a
   /// snapshot costs as much as the whole state, however few entries are new.
   span interval = std::chrono::seconds(30);

@@ -76,7 +76,12 @@ bool snapshot_is_due(const raft_peer_state& state) {
   if (state.snapshots_owed > 0 ||
       state.bytes_since >= std::max(state.rules.log_bytes_max, log_bytes_max))
     return true;
-  return applied.value - state.snapshot_index.value >= state.rules.entries &&
+  auto entries = applied.value - state.snapshot_index.value;
+  // A failed attempt has reset `bytes_since`.
+  bool is_worthwhile = state.bytes_since >= log_bytes_max ||
+                       entries >= state.rules.postponed_entries_max ||
+                       state.readers->disk.is_snapshot_failing();
+  return entries >= state.rules.entries && is_worthwhile &&
          state.time->now() >= state.snapshot_due;
 }
 

@@ -277,6 +277,9 @@ snapshot_rules snapshot_rules_of(const agent_config& config) {
     rules.entries = static_cast<std::uint64_t>(config.raft_snapshot_threshold);
   if (config.raft_snapshot_interval > span{})
     rules.interval = config.raft_snapshot_interval;
+  if (config.raft_snapshot_threshold > 0 ||
+      config.raft_snapshot_interval > span{})
+    rules.postponed_entries_max = 0;
   if (config.raft_trailing_logs > 0)
     rules.trailing = static_cast<std::uint64_t>(config.raft_trailing_logs);
   return rules;

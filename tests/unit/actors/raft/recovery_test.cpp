@@ -312,6 +312,34 @@ TEST_CASE("a log of many bytes makes a snapshot before its time") {
   CHECK(snapshots(config).size() == 2);
 }
 
+TEST_CASE(
+    "small writes postpone the snapshot of a large state, up to a limit") {
+  scratch here;
+  auto config = durable(here);
+  auto from = start(config);
+  CHECK(from.rules.postponed_entries_max == 0);
+  from.rules.entries = 10;
+  from.rules.postponed_entries_max = 200;
+  server one(std::move(from));
+  auto write = [&](int count, int bytes) {
+    for (int i = 0; i < count; ++i)
+      one.propose(put(i, bytes));
+    one.pass(std::chrono::milliseconds(20));
+    return snapshots(config).size();
+  };
+  CHECK(write(3, 100'000) == 0);
+  for (int i = 0; i < 10; ++i)
+    one.propose(put(1000, 1));
+  CHECK(write(0, 0) == 1);
+  CHECK(write(100, 1) == 1);
+  SUBCASE("of entries") {
+    CHECK(write(100, 1) == 2);
+  }
+  SUBCASE("of bytes") {
+    CHECK(write(4, 100'000) == 2);
+  }
+}
+
 void write_peers(const scratch& here, const std::string& text) {
   storage::posix_disk disk;
   REQUIRE(
