@@ -100,6 +100,7 @@ def host_limit(binary, home):
     app, host = Token(server, "app"), random_address()
     session = agent.put("/v1/session/create", {"TTL": "1h"},
                         headers=app.headers).json()["ID"]
+    agent.put(f"{KEY}?ttl=1h", "value", headers=app.headers)
     for name in "WEB", host:
         operator(agent, "rate-limit set", f"-host={name}", "-rate=0").ok()
     began = time.monotonic()
@@ -110,6 +111,8 @@ def host_limit(binary, home):
     check(time.monotonic() - began > 0.9, "the rejections were not delayed")
     equal(agent.dns("web.node.consul", over_tcp=True).code, SERVFAIL)
     equal(row_of(server, "app")["Rejections"], 1)
+    agent.put(f"{KEY}?renew", headers=app.headers)
+    agent.get("/v1/status/leader")
     agent.put(f"/v1/session/renew/{session}", headers=app.headers)
     agent.put(f"/v1/session/destroy/{session}", headers=app.headers)
     agent.put("/v1/agent/service/register",
@@ -135,13 +138,15 @@ def mistakes(binary, home):
             (f"-accessor-id={app.secret}", "this is a secret ID"),
             (f"-accessor-id={uuid.uuid4()}", "no token"),
             ("-host=typo", "nor a node"), ("-host=127.0.0.1", "node name"),
-            (f"{app.flag} -ttl=0s", "TTL must be between"),
+            (f"{app.flag} -ttl=0s", "must be between"),
             (f"{app.flag} -host=server", "either")):
         result = operator(server, "rate-limit set", "-rate=1", *flags.split())
         equal(result.code, 1, flags)
         contains(result.err, error)
     contains(server.http("PUT", "/v1/operator/rate-limit/host/server",
-                         {"TTL": "1h"}, AS_ROOT).text, "Rate must be")
+                         {"TTL": "1h"}, AS_ROOT).text, "Rate is required")
+    contains(server.http("PUT", "/v1/operator/rate-limit/host/server",
+                         {"Rate": 1}, AS_ROOT).text, "TTL is required")
     contains(operator(server, "rate-limit delete", app.flag).err, "has none")
     contains(operator(server, "clients", "-sort=age").err, "must be one of")
     equal(usage(server)["Limits"], [])

@@ -30,20 +30,31 @@ rejection_timer_actor::behavior_type rejection_timer(
           }};
 }
 
-// Locks and health checks must survive a limit, and it must be possible to lift
-// it from the limited host. A snapshot transfer counts only once.
+bool renews_key(const model::command& command) {
+  const auto* operation = std::get_if<model::kv_operation>(&command);
+  return operation != nullptr && operation->verb == model::kv_verb::renew;
+}
+
+bool is_health_request(const http::agent_action& action) {
+  const auto* status = std::get_if<http::agent::status>(&action.request);
+  return status != nullptr ? status->what == http::agent::status_of::leader
+                           : std::holds_alternative<http::agent::update_check>(
+                                 action.request);
+}
+
+// Locks, TTLs and health checks must survive a limit, and it must be possible
+// to lift it from the limited host. A snapshot transfer counts only once.
 bool is_never_throttled(const http::request& request,
                         const http::routed& routed) {
   if (const auto* write = std::get_if<http::write_action>(&routed.what))
-    return releases_lock(write->command);
+    return releases_lock(write->command) || renews_key(write->command);
   if (const auto* clients = std::get_if<http::clients_action>(&routed.what))
     return clients->verb == http::clients_action::verb_of::set_limit ||
            clients->verb == http::clients_action::verb_of::list;
   const auto* local = std::get_if<http::agent_action>(&routed.what);
   return request.policy().has(http::trait::renewal) ||
          routed.placement.node == http::runs_on::transfer_owner ||
-         (local != nullptr &&
-          std::holds_alternative<http::agent::update_check>(local->request));
+         (local != nullptr && is_health_request(*local));
 }
 
 http::rendered_ptr throttled_response(const model::client_limit& limit) {

@@ -40,11 +40,11 @@ result<model::client_limit_set> read_client_limit(std::string_view body) {
   if (!ok)
     return ok.failure();
   if (limit.rate > model::client_rate_max)
-    return bad_input("Rate must be between 0 and " +
+    return bad_input("Rate is required and must be between 0 and " +
                      std::to_string(model::client_rate_max));
   if (limit.ttl < model::time_to_live_min ||
       limit.ttl > model::time_to_live_max)
-    return bad_input("TTL must be between " +
+    return bad_input("TTL is required and must be between " +
                      format_duration(model::time_to_live_min) + " and " +
                      format_duration(model::time_to_live_max));
   return limit;
