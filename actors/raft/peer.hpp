@@ -204,6 +204,8 @@ struct raft_peer_state : raft_peer_parts {
   instant quota_due{};
   modify_index reapable = 0;    // the newest index at the previous poll
   modify_index mesh_reaped = 0; // the services' index at `reap_mesh_indexes`
+  bool is_measuring = false;    // a worker has the first deferred write
+  std::uint64_t rejected_bytes = 0; // of the last write, until there is space
 
   // -- what is measured
   std::deque<proposed_entries> proposed; // and not committed yet; leader only
@@ -259,7 +261,7 @@ outcome_promise propose(raft_peer_ptr self, const proposal& given);
 /// Appends a command of the peer itself, with a stamp if `time` is set.
 result<log_index> append_own(raft_peer_state& state, model::command command,
                              wall_ns time = 0);
-/// Proposes the deferred writes once the transfer has succeeded or failed.
+/// Proposes the deferred writes once a transfer or a measurement is over.
 void resume_proposals(raft_peer_ptr self);
 void answer_proposers(raft_peer_ptr self, const applied& done);
 /// Rejects the writes that these entries, about to be applied, rule out.
@@ -273,11 +275,14 @@ void fail_proposers(raft_peer_ptr self, const char* why);
 
 // -- peer_quota.cpp
 
-/// Returns the bytes to charge for the write, or rejects it. May replace `data`
-/// with a command whose check outputs are truncated.
-result<std::uint64_t> fit_into_quota(raft_peer_state& state,
-                                     const proposal& write,
-                                     admitted_command& data);
+/// Whether `fit_into_quota` would have to decode the write.
+bool needs_measuring(const raft_peer_state& state, const proposal& write);
+/// Sets the growth of a write. If that is known, it first truncates the outputs
+/// of its checks. Runs on any thread.
+proposal measure_growth(const shared_state& node, proposal write);
+/// Returns the bytes to charge for the write, or rejects it. May truncate the
+/// outputs of its checks.
+result<std::uint64_t> fit_into_quota(raft_peer_state& state, proposal& write);
 /// Updates the ledger from the applied state.
 void settle_quota(raft_peer_state& state);
 /// Polls the voters' quotas, and reports to `doctor`.

@@ -5,7 +5,9 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/admit.hpp"
+#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -63,11 +65,11 @@ void append(raft_peer_ptr self, const proposal& given,
                                  std::to_string(apply_backlog_bytes_max >> 20) +
                                  " MiB of writes left to apply, which is the "
                                  "limit; try again later"));
-  auto data = given.data;
-  auto growth = fit_into_quota(state, given, data);
+  auto fitted = given;
+  auto growth = fit_into_quota(state, fitted);
   if (!growth)
     return refuse(promise, growth.failure());
-  const auto& bytes = data.shared();
+  const auto& bytes = fitted.data.shared();
   bool has_journal = state.wall && !state.readers->gossip.has_older_servers();
   auto index =
       state.core->propose(has_journal ? model::stamped(bytes, state.wall())
@@ -84,16 +86,61 @@ void append(raft_peer_ptr self, const proposal& given,
   flush_soon(self);
 }
 
+using growth_meter_actor =
+    caf::typed_actor<caf::replies_to<at::propose, proposal>::with<proposal>>;
+
+growth_meter_actor::behavior_type
+growth_meter(std::shared_ptr<const shared_state> node) {
+  return {[node = std::move(node)](at::propose, const proposal& write) {
+    return measure_growth(*node, write);
+  }};
+}
+
+void measure_first_deferred(raft_peer_ptr self) {
+  auto& state = self->state;
+  const auto& write = state.deferred.front().first;
+  const std::shared_ptr<const shared_state> node = state.readers;
+  state.is_measuring = true;
+  request(self, self->system().spawn(growth_meter, node), at::propose::value,
+          proposal(write))
+      .then(
+          [self, bytes = write.data.shared()](const proposal& measured) {
+            self->state.is_measuring = false;
+            // `fail_proposers` may have rejected the write in the meantime.
+            auto& queue = self->state.deferred;
+            if (!queue.empty() && queue.front().first.data.shared() == bytes)
+              queue.front().first = measured;
+            resume_proposals(self);
+          },
+          [self](caf::error&) { self->state.is_measuring = false; });
+}
+
+// Later writes wait while a worker measures a large one, because an agent
+// relies on the order of its registrations.
+void append_or_defer(raft_peer_ptr self, const proposal& given,
+                     outcome_promise promise) {
+  auto& state = self->state;
+  const bool must_wait = state.core->is_transferring() || state.is_measuring ||
+                         !state.deferred.empty();
+  const bool is_slow =
+      model::is_slow_to_decode(*given.data) && needs_measuring(state, given);
+  if ((must_wait || is_slow) &&
+      state.deferred.size() < deferred_proposals_max) {
+    state.deferred.emplace_back(given, std::move(promise));
+    if (!must_wait)
+      measure_first_deferred(self);
+  } else if (is_slow) {
+    refuse(promise, write_overload());
+  } else {
+    append(self, given, std::move(promise));
+  }
+}
+
 } // namespace
 
 outcome_promise propose(raft_peer_ptr self, const proposal& given) {
-  auto& state = self->state;
   auto promise = self->make_response_promise<model::outcome>();
-  bool must_wait = state.core->is_transferring() || !state.deferred.empty();
-  if (must_wait && state.deferred.size() < deferred_proposals_max)
-    state.deferred.emplace_back(given, promise);
-  else
-    append(self, given, promise);
+  append_or_defer(self, given, promise);
   return promise;
 }
 
@@ -108,10 +155,11 @@ result<log_index> append_own(raft_peer_state& state, model::command command,
 
 void resume_proposals(raft_peer_ptr self) {
   auto& state = self->state;
-  if (state.deferred.empty() || state.core->is_transferring())
+  if (state.deferred.empty() || state.core->is_transferring() ||
+      state.is_measuring)
     return;
   for (auto& [given, promise] : std::exchange(state.deferred, {}))
-    append(self, given, std::move(promise));
+    append_or_defer(self, given, std::move(promise));
 }
 
 void answer_proposers(raft_peer_ptr self, const applied& done) {

@@ -112,16 +112,32 @@ void reap_mesh_for_space(raft_peer_ptr self, const storage::state& current) {
   flush_soon(self);
 }
 
-error reject_for_quota(const raft_peer_state& state, std::uint64_t needed) {
+error reject_for_quota(raft_peer_state& state, std::uint64_t needed) {
   auto usage =
       describe_quota_use(state.ledger.used(), state.readers->quota.lowest) +
       " (limits.storage_quota_bytes of server " + state.quota_server + ")";
+  if (std::exchange(state.rejected_bytes, needed) == 0)
+    log::warn("agent.raft: the storage quota rejects writes: {}. {}", usage,
+              quota_advice);
   state.measured->count("state.quota.rejected", state.time->now());
   state.readers->jobs.fail(quota_rejection_job, usage);
   return fail(errc::unavailable, "storage quota exceeded: the write needs " +
                                      std::to_string(needed) + " bytes, but " +
                                      usage +
                                      "; delete data or raise the quota");
+}
+
+// A single write may be larger than the whole quota, and so never fit.
+void log_end_of_rejections(raft_peer_state& state) {
+  const std::uint64_t quota = state.readers->quota.lowest;
+  if (!state.leads)
+    state.rejected_bytes = 0;
+  if (state.rejected_bytes == 0 ||
+      !state.ledger.admits({std::min(state.rejected_bytes, quota / 4)}))
+    return;
+  state.rejected_bytes = 0;
+  log::info("agent.raft: the storage quota accepts writes again: {}",
+            describe_quota_use(state.ledger.used(), quota));
 }
 
 } // namespace
@@ -136,37 +152,50 @@ void settle_quota(raft_peer_state& state) {
     state.ledger.set_quota(state.readers->quota.lowest);
 }
 
-result<std::uint64_t> fit_into_quota(raft_peer_state& state,
-                                     const proposal& write,
-                                     admitted_command& data) {
+bool needs_measuring(const raft_peer_state& state, const proposal& write) {
+  if (state.readers->quota.own == 0 || !state.core->is_leader())
+    return false;
+  if (write.growth)
+    return state.leads && write.has_growing_output &&
+           !state.ledger.admits(*write.growth);
+  return !state.leads ||
+         !state.ledger.rough_growth(write.data.shared()->size());
+}
+
+proposal measure_growth(const shared_state& node, proposal write) {
+  auto previous = std::exchange(write.growth, storage::growth{});
+  write.has_growing_output = false;
+  auto command = model::decode_logged(*write.data);
+  if (!command) // of a later release; the applier reports it
+    return write;
+  auto newest = node.state.newest();
+  write.growth = storage::growth_of(*newest, command->what);
+  if (!storage::truncate_outputs(*newest, command->what))
+    return write;
+  if (!previous) {
+    write.has_growing_output = true;
+  } else if (auto truncated = admit(command->what, command_origin::server, node,
+                                    command->when)) {
+    write.data = truncated->data;
+    write.growth = storage::growth_of(*newest, command->what);
+  }
+  return write;
+}
+
+result<std::uint64_t> fit_into_quota(raft_peer_state& state, proposal& write) {
   if (state.readers->quota.own == 0 || !state.core->is_leader())
     return std::uint64_t{0};
-  const auto& ledger = state.ledger;
-  auto growth =
-      write.growth ? write.growth : ledger.rough_growth(data.shared()->size());
-  if (state.leads && growth && ledger.admits(*growth))
-    return growth->bytes;
-  if (state.leads && growth && !write.has_growing_output)
-    return reject_for_quota(state, growth->bytes);
-  auto command = model::decode_logged(*data);
-  if (!command) // of a later release; the applier reports it
-    return std::uint64_t{0};
-  auto newest = state.readers->state.newest();
-  auto needed = storage::growth_of(*newest, command->what);
-  if (!state.leads && needed.bytes > 0)
+  while (needs_measuring(state, write)) // at most twice
+    write = measure_growth(*state.readers, std::move(write));
+  auto growth = write.growth
+                    ? write.growth
+                    : state.ledger.rough_growth(write.data.shared()->size());
+  PRAETOR_ASSERT(growth);
+  if (!state.leads && growth->bytes > 0)
     return no_leader(); // the sender retries once the state has caught up
-  if (!ledger.admits(needed) &&
-      storage::truncate_outputs(*newest, command->what)) {
-    needed = storage::growth_of(*newest, command->what);
-    auto truncated = admit(std::move(command->what), command_origin::server,
-                           *state.readers, command->when);
-    if (!truncated)
-      return truncated.failure();
-    data = truncated->data;
-  }
-  if (!ledger.admits(needed))
-    return reject_for_quota(state, needed.bytes);
-  return needed.bytes;
+  if (!state.ledger.admits(*growth))
+    return reject_for_quota(state, growth->bytes);
+  return growth->bytes;
 }
 
 void watch_quota(raft_peer_ptr self) {
@@ -178,7 +207,7 @@ void watch_quota(raft_peer_ptr self) {
   for (const auto& id : state.core->members().voters)
     request_quota(self, id);
   auto newest = shared.state.newest();
-  // A restored state meets the quota anew, so that it has its reserves.
+  // Resetting the quota makes the reserves begin at the restored state's size.
   if (newest->restored > state.reapable)
     state.ledger.set_quota(UINT64_MAX);
   find_lowest_quota(state);
@@ -190,6 +219,7 @@ void watch_quota(raft_peer_ptr self) {
     shared.jobs.succeed(quota_warning_job);
   if (!is_near_quota(used, shared.quota.lowest))
     shared.jobs.forget(quota_rejection_job);
+  log_end_of_rejections(state);
   reap_for_space(self, *newest);
   reap_mesh_for_space(self, *newest);
 }

@@ -155,13 +155,6 @@ bool takes_locks(const model::command& command) {
                : is_lock(command);
 }
 
-// The leader measures such a command for the quota outside the Raft thread.
-bool is_slow_to_decode(const model::command& command, std::string_view bytes) {
-  constexpr std::size_t quick_bytes_max = std::size_t{64} << 10U;
-  return bytes.size() > quick_bytes_max &&
-         !std::holds_alternative<model::kv_operation>(command);
-}
-
 } // namespace
 
 result<proposal> admit(model::command& command, const write_context& context) {
@@ -176,7 +169,7 @@ result<proposal> admit(model::command& command, const write_context& context) {
                     : model::encode(command));
   admitted.needs_leader_check =
       (checks.locks && (takes_locks(command) || begins_time(command))) ||
-      (checks.serial && (is_slow_to_decode(command, *admitted.data) ||
+      (checks.serial && (model::is_slow_to_decode(*admitted.data) ||
                          storage::needs_serial_check(context.state, command)));
   return admitted;
 }

@@ -123,6 +123,18 @@ unstamped(const std::shared_ptr<const std::string>& command) {
               : command;
 }
 
+bool is_slow_to_decode(std::string_view entry) {
+  constexpr std::size_t quick_bytes_max = std::size_t{64} << 10U;
+  if (entry.size() <= quick_bytes_max)
+    return false;
+  // Decoding only the tag fails, but selects the alternative.
+  logged_command head;
+  if (take_stamp(entry, {}, head.when))
+    (void)decode_command(entry.substr(0, 1), head.what);
+  return !std::holds_alternative<kv_operation>(head.what) &&
+         !std::holds_alternative<restore_part>(head.what);
+}
+
 result<logged_command> decode_logged(std::string_view entry,
                                      const author_ptr& likely) {
   result<logged_command> out(std::in_place);

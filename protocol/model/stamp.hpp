@@ -71,5 +71,7 @@ struct logged_command {
 /// to the `likely` one, it shares that.
 result<logged_command> decode_logged(std::string_view entry,
                                      const author_ptr& likely = {});
+/// Whether the entry may have too many fields to decode on the Raft thread.
+bool is_slow_to_decode(std::string_view entry);
 
 } // namespace praetor::model

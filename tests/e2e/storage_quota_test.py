@@ -57,6 +57,49 @@ def growth(binary, home):
     node.http("DELETE", "/v1/kv/fill?recurse").ok()
     equal([write[0] for write in writes if not accepts(node, *write)], [])
     until("no finding", lambda: "quota" not in node.cli("doctor").out)
+    for text in "quota rejects writes", "quota accepts writes again":
+        until(text, lambda text=text: text in node.log())
+
+
+@test("a full store accepts a bounded number of denials")
+def denials(binary, home):
+    node = server(binary, home, config=SMALL | {"connect": {"enabled": True}})
+    exact = "/v1/connect/intentions/exact?destination=db&source="
+    sources = [{"Name": "a", "Action": "allow"}]
+    entry = {"Kind": "service-intentions", "Name": "api", "Sources": sources}
+    node.put("/v1/config", entry)
+    fill(node)
+    for name in "x" * 6000, "":
+        while accepts(node, "/v1/session/create", {"Name": name}):
+            pass
+    for action in "allow", "deny":
+        rule = {"Action": action, "Description": "x" * 500}
+        equal([accepts(node, exact + "web", rule),
+               accepts(node, "/v1/connect/intentions", rule | {
+                   "SourceName": "a", "DestinationName": "b"}, "POST"),
+               accepts(node, "/v1/config",
+                       entry | {"Sources": [*sources, rule | {"Name": "b"}]})],
+              [action == "deny"] * 3)
+    check(not all(accepts(node, f"{exact}s{i}", rule) for i in range(500)),
+          "the reserve is unlimited")
+
+
+@test("a large health update is truncated to fit into a full store")
+def large_update(binary, home):
+    node = server(binary, home, config=SMALL)
+
+    def register(status, output):
+        node.put("/v1/catalog/register", {
+            "Node": "n", "Address": "127.0.0.9", "Checks": [
+                {"Name": f"c{i}", "Status": status, "Output": output}
+                for i in range(30)]})
+
+    register("passing", "")
+    fill(node)
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        list(pool.map(register, ["critical"] * 8, ["x" * 4000] * 8))
+    equal({(item["Status"], len(item["Output"]))
+           for item in node.get("/v1/health/node/n")}, {("critical", 256)})
 
 
 @test("health, locks and membership work in a full store")

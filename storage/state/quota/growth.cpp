@@ -129,18 +129,36 @@ public:
     replace(write.entry,
             mesh_of(state_).find(kind_of(write.entry), write.entry.name));
   }
+  // Operators must be able to close access, so denials may use the reserves.
   void operator()(const model::intention_put& write) {
-    replace(write.what, mesh_of(state_).intention(write.what.id));
+    auto old = mesh_of(state_).intention(write.what.id);
+    if (denies(write.what))
+      add(record_bytes(write.what), size_of(old), essential);
+    else
+      replace(write.what, old);
   }
   void operator()(const model::intentions_set& write) {
     std::uint64_t before = 0;
     std::uint64_t after = 0;
+    std::uint64_t allowing_before = 0;
+    std::uint64_t allowing_after = 0;
     for (const auto& old :
-         mesh_of(state_).intentions_for(write.destination, write.source))
+         mesh_of(state_).intentions_for(write.destination, write.source)) {
       before += size_of(old);
-    for (const auto& record : write.all)
+      allowing_before += denies(*old) ? 0 : size_of(old);
+    }
+    for (const auto& record : write.all) {
       after += record_bytes(record);
-    add(after, before, before > 0 ? upkeep : ordinary);
+      allowing_after += denies(record) ? 0 : record_bytes(record);
+    }
+    // Timestamps vary in length, so an unchanged record can grow a little.
+    const auto slack = allowing_before / 16;
+    auto kind = before > 0 ? upkeep : ordinary;
+    add(after, before,
+        allowing_after <= allowing_before + slack &&
+                after - allowing_after > before - allowing_before
+            ? essential
+            : kind);
   }
 
   // The other commands delete records, or are built by servers and have their
@@ -154,6 +172,9 @@ private:
   static constexpr auto essential = growth_kind::essential;
   static constexpr std::uint64_t link_bytes = 92; // a UUID in a list
 
+  static bool denies(const model::intention& record) {
+    return record.action == "deny";
+  }
   static bool is_put(model::record_verb verb) {
     return verb == model::record_verb::set || verb == model::record_verb::cas;
   }

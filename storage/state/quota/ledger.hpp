@@ -15,7 +15,7 @@ namespace praetor::storage {
 enum class growth_kind : std::uint8_t {
   ordinary,
   upkeep,    // sessions, tokens, and updates of existing records
-  essential, // membership, and locks that change their holder
+  essential, // membership, denials, and locks that change their holder
 };
 
 struct growth {

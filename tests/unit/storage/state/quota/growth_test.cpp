@@ -79,6 +79,20 @@ TEST_CASE("a health change needs no space once its output is truncated") {
   CHECK(growth_of(current, update).bytes == 0);
 }
 
+TEST_CASE("only large commands with many fields are slow to decode") {
+  const kv_operation large{.key = "a", .value = std::string(100'000, 'x')};
+  for (const wall_ns time : {0, 1}) {
+    auto is_slow = [&](const model::command& command) {
+      return model::is_slow_to_decode(
+          time == 0 ? model::encode(command)
+                    : model::encode(model::stamp{time}, command));
+    };
+    CHECK(is_slow(model::transaction{{large}}));
+    CHECK_FALSE(is_slow(large));
+    CHECK_FALSE(is_slow(web()));
+  }
+}
+
 TEST_CASE("only small writes may use the reserves") {
   kv_operation release{.verb = kv_verb::unlock, .key = "a"};
   CHECK(growth_of(state(), release).kind == growth_kind::essential);
