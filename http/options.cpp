@@ -71,6 +71,8 @@ rendered_ptr parse_wait(const request& from, const node_context& node,
     if (!index)
       return error_reply(400, "Invalid index");
     options.index = *index;
+    options.has_sole_index = !from.find_header(view_version_header) ||
+                             from.find_header(sole_index_header);
   }
   if (options.wait <= span{})
     options.wait = node.wait_default;

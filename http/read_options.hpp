@@ -36,7 +36,14 @@ struct read_options {
   cache_limits limits = {};
   /// A server answers this `?cached` read without contacting the leader.
   bool is_cache_hit = false;
+  /// Every client that receives the response has sent exactly `index`.
+  bool has_sole_index = true;
 };
+
+/// Marks an agent's request on behalf of any number of its clients.
+inline constexpr const char* view_version_header = "X-Praetor-View-Version";
+/// In such a request: all of those clients have sent the same index.
+inline constexpr const char* sole_index_header = "X-Praetor-View-Sole-Index";
 
 /// What `?cached` is told: whether the answer was kept from before.
 enum class cache_use : std::uint8_t { none, miss, hit };

@@ -6,7 +6,7 @@
 // publishes each batch before the writes in it are acknowledged, so a client
 // always reads its own writes.
 
-#include "storage/state/store.hpp"
+#include "storage/state/topic_indexes.hpp"
 
 #include <atomic>
 #include <memory>
@@ -63,6 +63,9 @@ public:
   std::uint64_t version() const {
     return version_.load(std::memory_order_acquire);
   }
+
+  /// Covers at least the changes in the published snapshots.
+  storage::topic_indexes topics;
 
 private:
   mutable std::mutex mutex_; // guards `newest_` and `lent_`

@@ -56,6 +56,7 @@ void finish(state_applier_ptr self) {
   state.jobs.pop_front();
   if (!done.changes.empty() && state.state.journal.is_kept())
     done.changes.topics.push_back(model::topic::changes);
+  state.readers->topics.record(state.state, done.changes);
   auto snapshot = state.disposer->share(state.state);
   state.readers->publish(snapshot);
   state_update note{std::move(snapshot),
@@ -261,6 +262,7 @@ void adopt(state_applier_ptr self) {
   state.jobs.pop_front();
   PRAETOR_ASSERT(done.anew->applied >= state.state.applied);
   share_out(self, *done.anew);
+  state.readers->topics.reset(*done.anew);
   auto snapshot = state.disposer->share(*done.anew);
   state.readers->publish(snapshot);
   notify_listeners(self, all_changed(snapshot));
@@ -316,6 +318,7 @@ caf::typed_response_promise<log_index> enqueue(state_applier_ptr self,
 void take_over(state_applier_ptr self) {
   auto newest = self->state.readers->newest();
   self->state.state.journal.set_bounds(newest->journal.bounds());
+  self->state.readers->topics.reset(*newest);
   if (newest->applied > 0)
     share_out(self, *newest);
 }

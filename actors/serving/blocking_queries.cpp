@@ -130,13 +130,33 @@ client_id watching_client(const http::read_action& read,
                 : client_id{};
 }
 
+const storage::topic_indexes& topics_of(blocking_queries_ptr self) {
+  return self->state.readers->source().state.topics;
+}
+
+// Clients treat a new index as a change, so an unchanged result repeats theirs.
+http::rendered_ptr with_known_index(blocking_queries_ptr self,
+                                    const model::read_query& query,
+                                    const http::rendered_ptr& response,
+                                    modify_index known) {
+  auto newest = self->state.readers->newest();
+  if (known == 0 || response->index <= known ||
+      !topics_of(self).is_unchanged(*newest, query, known))
+    return response;
+  auto repeated = std::make_shared<http::rendered>(*response);
+  repeated->index = known;
+  return repeated;
+}
+
 // Answers one who waits no longer.
 void tell(blocking_queries_ptr self, const watcher_actor& who,
           std::uint64_t number,
           const std::shared_ptr<const http::read_action>& asked,
-          client_id client) {
+          client_id client, modify_index known = 0) {
   auto send = [=](const http::rendered_ptr& made) {
-    self->send(who, at::watch::value, watch_answer{number, made});
+    self->send(who, at::watch::value,
+               watch_answer{number,
+                            with_known_index(self, asked->query, made, known)});
   };
   self->state.readers->renew_rights(self, *asked, [=] {
     auto& readers = *self->state.readers;
@@ -162,7 +182,7 @@ void begin_telling(blocking_queries_ptr self, group* one, state_ptr at) {
     one->index =
         std::max(one->index, storage::journal_index(*at, query, one->searched));
   else
-    one->index = storage::index_of(*at, query);
+    one->index = topics_of(self).last_change(*at, query);
   one->searched = storage::newest_index(*at);
   one->at = std::move(at);
   one->next = 0;
@@ -366,7 +386,8 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   auto& wanted = *asked.asked;
   auto newest = state.readers->newest();
   // The state may have moved on since the session looked at it.
-  if (storage::index_of(*newest, wanted.query) > wanted.options.index ||
+  if (topics_of(self).last_change(*newest, wanted.query) >
+          wanted.options.index ||
       is_read_from_consul(*newest, wanted.query))
     return tell(self, asked.who, asked.number, asked.asked,
                 watching_client(wanted, asked.client));
@@ -386,9 +407,9 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   auto ticket = state.next_ticket++;
   auto timer = state.time->remind(self, stretched(state, wanted.options.wait),
                                   at::expire::value, ticket);
-  slot->watchers.emplace(ticket,
-                         watcher{asked.who, asked.number, wanted.options.index,
-                                 timer, asked.client});
+  slot->watchers.emplace(
+      ticket, watcher{asked.who, asked.number, wanted.options.index, timer,
+                      asked.client, wanted.options.has_sole_index});
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;
@@ -403,7 +424,8 @@ void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
   auto asked = found->second->asked;
   auto client = found->second->client;
   auto one = take(self->state, found->second, ticket);
-  tell(self, one.who, one.number, asked, client);
+  tell(self, one.who, one.number, asked, client,
+       one.has_sole_index ? one.seen : 0);
 }
 
 void on_unwatch(blocking_queries_ptr self, const watcher_actor& who,

@@ -31,6 +31,7 @@ struct blocking_queries_state {
     modify_index seen = 0; // waits for a newer one
     timer_id timer;
     waiting_client_ptr client;
+    bool has_sole_index = false; // see `read_options`
   };
   struct group {
     std::uint64_t serial = 0;

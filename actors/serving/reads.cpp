@@ -41,7 +41,8 @@ void answer_here(const open_request& to, const serving_parts& with,
     return to.answer(no, source ? &*source : nullptr);
   }
   if (asked.options.index > 0 && !is_nowhere(*newest, asked) &&
-      storage::index_of(*newest, asked.query) <= asked.options.index)
+      with.readers->source().state.topics.last_change(*newest, asked.query) <=
+          asked.options.index)
     return to.wait(std::make_shared<const http::read_action>(std::move(asked)));
   auto client = [&] { return to.client(verified_token(asked)); };
   if (auto what = with.readers->answer(asked, *newest, client))

@@ -179,6 +179,8 @@ struct read_answer {
 namespace topic {
 inline constexpr const char* all_nodes = "nodes:";
 inline constexpr const char* all_services = "services:";
+/// The names and tags of all services.
+inline constexpr const char* service_list = "service-list:";
 inline constexpr const char* all_checks = "checks:";
 inline constexpr const char* all_sessions = "sessions:";
 inline constexpr const char* all_queries = "queries:";
@@ -219,6 +221,16 @@ inline std::string node_checks(const std::string& folded) {
 }
 inline std::string service_checks(const std::string& folded) {
   return "sc:" + folded;
+}
+inline std::string checks_in_state(const std::string& folded) {
+  return "cs:" + folded;
+}
+inline std::string node_coordinates(const std::string& folded) {
+  return "co:" + folded;
+}
+/// The name of the destination, which may be "*".
+inline std::string intentions_to(const std::string& folded) {
+  return "i:" + folded;
 }
 inline std::string session(const std::string& id) {
   return "z:" + id;

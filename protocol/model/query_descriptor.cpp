@@ -50,9 +50,25 @@ interest on_checks(const read_query& query) {
                                  : on<Topic, all_nodes>(query);
 }
 
+interest on_state(const read_query& query) {
+  return query.name == "any" || query.name.empty()
+             ? on_checks<all_checks>(query)
+             : on_checks<checks_in_state>(query);
+}
+
+interest on_matches(const read_query& query) {
+  const auto& selector = *query.intentions;
+  if (selector.by_source || selector.names.size() != 1)
+    return on<intentions>(query);
+  interest watched{.topics = {intentions_to(any_service)}};
+  if (auto name = fold(parse_end(selector.names[0]).name); name != any_service)
+    watched.topics.push_back(intentions_to(name));
+  return watched;
+}
+
 interest on_service_list(const read_query& query) {
   return query.node_meta.empty() && query.filter.empty()
-             ? on<all_services>(query)
+             ? on<topic::service_list>(query)
              : on<all_services, all_nodes>(query);
 }
 
@@ -197,7 +213,8 @@ query_descriptor descriptor_of(query_kind kind) {
   constexpr auto no_filter = std::nullopt;
   switch (kind) {
   case query_kind::kv_get:
-    return {homed, on_key, no_filter, nothing, needs_named<resource::key>};
+    return {homed | coarse_index, on_key, no_filter, nothing,
+            needs_named<resource::key>};
   case query_kind::kv_list:
   case query_kind::kv_keys:
     return {homed, on_prefix, no_filter, key_rules, authorize_listing};
@@ -210,48 +227,51 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::catalog_nodes:
     return {none, on<all_nodes>, record_kind::node, catalog_rules, anyone};
   case query_kind::catalog_services:
-    return {cacheable, on_service_list, record_kind::catalog_service,
-            catalog_rules, anyone};
+    return {cacheable | coarse_index, on_service_list,
+            record_kind::catalog_service, catalog_rules, anyone};
   case query_kind::catalog_service:
-    return {cacheable | of_service, on<topic::service>,
+    return {cacheable | of_service | coarse_index, on<topic::service>,
             record_kind::catalog_service, named_service_rules, anyone};
   case query_kind::catalog_connect:
-    return {cacheable | of_service | of_proxies, on<topic::connect, gateways>,
-            record_kind::catalog_service, catalog_rules, anyone};
-  case query_kind::catalog_node:
-    return {none, on<topic::node>, record_kind::node_service, catalog_rules,
-            anyone};
-  case query_kind::health_node:
-    return {none, on<node_checks>, record_kind::check, catalog_rules, anyone};
-  case query_kind::health_checks:
-    return {of_service, on_checks<service_checks>, record_kind::check,
+    return {cacheable | of_service | of_proxies | coarse_index,
+            on<topic::connect, gateways>, record_kind::catalog_service,
             catalog_rules, anyone};
+  case query_kind::catalog_node:
+    return {coarse_index, on<topic::node>, record_kind::node_service,
+            catalog_rules, anyone};
+  case query_kind::health_node:
+    return {coarse_index, on<node_checks>, record_kind::check, catalog_rules,
+            anyone};
+  case query_kind::health_checks:
+    return {of_service | coarse_index, on_checks<service_checks>,
+            record_kind::check, catalog_rules, anyone};
   case query_kind::health_service:
-    return {cacheable | of_service, on<topic::service>,
+    return {cacheable | of_service | coarse_index, on<topic::service>,
             record_kind::service_entry, named_service_rules, anyone};
   case query_kind::health_connect:
-    return {cacheable | of_service | of_proxies, on<topic::connect, gateways>,
-            record_kind::service_entry, catalog_rules, anyone};
+    return {cacheable | of_service | of_proxies | coarse_index,
+            on<topic::connect, gateways>, record_kind::service_entry,
+            catalog_rules, anyone};
   case query_kind::ingress_service:
-    return {cacheable | of_proxies, on<topic::connect, gateways>,
+    return {cacheable | of_proxies | coarse_index, on<topic::connect, gateways>,
             record_kind::service_entry, catalog_rules, anyone};
   case query_kind::health_state:
-    return {none, on_checks<all_checks>, record_kind::check, catalog_rules,
-            anyone};
+    return {coarse_index, on_state, record_kind::check, catalog_rules, anyone};
   case query_kind::session_info:
-    return {homed, on_session, no_filter, session_rules, anyone};
+    return {homed | coarse_index, on_session, no_filter, session_rules, anyone};
   case query_kind::session_list:
     return {homed, on<all_sessions>, no_filter, session_rules, anyone};
   case query_kind::session_node:
-    return {homed, on<node_sessions>, no_filter, session_rules, anyone};
+    return {homed | coarse_index, on<node_sessions>, no_filter, session_rules,
+            anyone};
   case query_kind::prepared_get:
   case query_kind::prepared_list:
     return {none, on<all_queries>, no_filter, token, anyone};
   case query_kind::node_dump:
     return {none, on_catalog, record_kind::node, catalog_rules, anyone};
   case query_kind::node_info:
-    return {none, on<topic::node, node_checks>, no_filter, catalog_rules,
-            anyone};
+    return {coarse_index, on<topic::node, node_checks>, no_filter,
+            catalog_rules, anyone};
   case query_kind::service_dump:
     return {none, on_catalog, record_kind::service_entry, catalog_rules,
             authorize_dump};
@@ -265,15 +285,15 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::coordinate_list:
     return {none, on<coordinates>, no_filter, catalog_rules, anyone};
   case query_kind::coordinate_node:
-    return {none, on<coordinates>, no_filter, token,
+    return {coarse_index, on<node_coordinates>, no_filter, token,
             needs_named<resource::node>};
   case query_kind::acl_record:
   case query_kind::acl_list:
     return {none, on<acl>, no_filter, token, authorize_acl};
   case query_kind::config_entry:
-    return {none, on_entries, no_filter, token, authorize_entry};
+    return {coarse_index, on_entries, no_filter, token, authorize_entry};
   case query_kind::config_entries:
-    return {none, on_entries, no_filter, token, anyone};
+    return {coarse_index, on_entries, no_filter, token, anyone};
   case query_kind::gateway_services:
     return {none, on<gateways, wildcard_links>, no_filter, token,
             needs_named<resource::service>};
@@ -286,7 +306,8 @@ query_descriptor descriptor_of(query_kind kind) {
     return {none, on<intentions>, record_kind::intention, token,
             authorize_intentions};
   case query_kind::intention_match:
-    return {cacheable, on<intentions>, no_filter, token, authorize_match};
+    return {cacheable | coarse_index, on_matches, no_filter, token,
+            authorize_match};
   case query_kind::intention_upstreams:
     return {none, on<all_config, intentions, all_virtual_ips>, no_filter, token,
             needs_named<resource::service>};
@@ -296,7 +317,7 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::mesh_authority:
     return {cacheable, on<authority>, no_filter, token, authorize_ca};
   case query_kind::exported_services:
-    return {none, on_exports, no_filter, token, needs<resource::mesh>};
+    return {coarse_index, on_exports, no_filter, token, needs<resource::mesh>};
   case query_kind::federation_states:
     return {none, on<federation>, no_filter, token, authorize_dump};
   case query_kind::peerings:

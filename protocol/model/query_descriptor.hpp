@@ -22,6 +22,9 @@ inline constexpr unsigned of_service = 4;
 /// Finds the proxies of the named service, which the token must be able to
 /// read.
 inline constexpr unsigned of_proxies = 8;
+/// Its index also rises with changes that it does not watch, and what it
+/// watches covers its whole result. See storage/state/topic_indexes.hpp.
+inline constexpr unsigned coarse_index = 16;
 } // namespace query_trait
 
 /// The ACL rules that can hide a part of a result; see `read_scope`.

@@ -201,6 +201,9 @@ void agent_view::start_fetch(modify_index index, span wait,
   add_base_headers(snapshot_, request);
   if (is_cached() && index > 0)
     request.headers.push_back({view_protocol::stamp_header, snapshot_.stamp});
+  auto has_index = [&](auto& entry) { return entry.second.index == index; };
+  if (!is_cached() && std::ranges::all_of(clients_, has_index))
+    request.headers.push_back({http::sole_index_header, "1"});
   fetch_ = {request.ticket, index, now, now + wait};
   for (auto& [ticket, waiting] : clients_)
     waiting.is_covered = true;

@@ -4,6 +4,8 @@
 // headers below, and a subscription is a series of blocking fetches. A server
 // of an earlier release ignores the headers that it does not know.
 
+#include "http/read_options.hpp"
+
 #include <string_view>
 
 namespace praetor::actors::view_protocol {
@@ -19,7 +21,7 @@ inline constexpr const char* inventory_header = "X-Praetor-View-Inventory";
 
 /// In a request: the version of the body that the agent has, or "0". In a
 /// response: the version of its body, if the server has retained it.
-inline constexpr const char* version_header = "X-Praetor-View-Version";
+inline constexpr const char* version_header = http::view_version_header;
 
 /// In a response: the body is a delta against the version in the request.
 inline constexpr const char* delta_header = "X-Praetor-View-Delta";

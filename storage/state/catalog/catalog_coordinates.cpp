@@ -33,6 +33,7 @@ void catalog_table::apply(modify_index at,
       continue;
     coordinates_.put(key_of(one),
                      std::make_shared<const model::node_coordinate>(one));
+    changes.topics.push_back(model::topic::node_coordinates(fold(one.node)));
     changed = true;
   }
   if (!changed)

@@ -205,6 +205,22 @@ std::vector<std::string> catalog_table::tags_of(const std::string& name,
   return tags;
 }
 
+// Tags are listed as they first occur, so an instance adds nothing if an
+// earlier one, or the next one, has the same name and tags.
+bool catalog_table::affects_service_list(const model::service& instance) const {
+  constexpr int compared_max = 16; // bounds the cost of a registration
+  auto prefix = name_prefix(instance.name);
+  auto own_key = prefix + record_key({fold(instance.node), instance.id});
+  bool has_twin = false;
+  int compared = 0;
+  by_name_.each(prefix, [&](const std::string& key, const service_ptr& other) {
+    has_twin = key != own_key && other->tags == instance.tags &&
+               other->name == instance.name;
+    return !has_twin && key <= own_key && ++compared < compared_max;
+  });
+  return !has_twin;
+}
+
 model::tags_by_service catalog_table::service_tags(
     const std::vector<std::pair<std::string, std::string>>& node_meta) const {
   model::tags_by_service found;

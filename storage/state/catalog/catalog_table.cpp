@@ -169,6 +169,10 @@ status catalog_table::transition::put_service(const std::string& folded_node,
               fold(connect_target(*old)) != fold(connect_target(given))))
     unlink_service(folded_node, *old);
   service_ptr shared = std::move(record);
+  if ((!old || old->name != given.name || old->tags != given.tags) &&
+      (table.affects_service_list(*shared) ||
+       (old && table.affects_service_list(*old))))
+    tell(model::topic::service_list);
   table.store(old, shared);
   table.by_name_.put(record_key({fold(given.name), folded_node, given.id}),
                      shared);
@@ -185,6 +189,7 @@ status catalog_table::transition::put_service(const std::string& folded_node,
 
 void catalog_table::transition::touch_check(const std::string& folded_node,
                                             const model::check& record) {
+  tell(model::topic::checks_in_state(fold(record.status)));
   // Topics contain names, so repeating them for each check could be costly.
   if (!touched_owners
            .insert({folded_node, record.service_id, record.service_name})
@@ -239,6 +244,8 @@ status catalog_table::transition::put_check(const std::string& folded_node,
   if (old && (old->service_id != record->service_id ||
               fold(old->service_name) != fold(record->service_name)))
     unlink_check(folded_node, *old);
+  if (old && old->status != record->status)
+    tell(model::topic::checks_in_state(fold(old->status)));
   index_check(folded_node, record);
   touch_check(folded_node, *record);
   if (record->status == model::check_status::critical)
@@ -274,6 +281,8 @@ void catalog_table::transition::remove_service(const std::string& folded_node,
     return;
   for (auto& one : table.service_checks_.values(joined({folded_node, id})))
     remove_check(folded_node, one->id);
+  if (table.affects_service_list(*old))
+    tell(model::topic::service_list);
   table.store(old, nullptr);
   table.indexes_.services = at;
   tell(model::topic::all_services);
@@ -294,6 +303,7 @@ void catalog_table::transition::remove_node(const std::string& folded_node) {
   if (table.remove_coordinates(folded_node)) {
     table.indexes_.coordinates = at;
     tell(model::topic::coordinates);
+    tell(model::topic::node_coordinates(folded_node));
   }
   if (!old->id.empty())
     table.node_ids_.erase(fold(old->id));

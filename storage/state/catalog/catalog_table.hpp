@@ -217,6 +217,8 @@ private:
 
   /// False only if applying the command is certain to succeed.
   bool may_reject(const model::catalog_register& command) const;
+  /// False only if `service_tags` is the same with and without the instance.
+  bool affects_service_list(const model::service& instance) const;
   bool remove_coordinates(const std::string& folded_node);
   /// The tags of the instances with exactly that name, as they first occur.
   std::vector<std::string> tags_of(const std::string& name,

@@ -158,16 +158,19 @@ struct mesh_table::step {
     if (old) {
       made->created_at = old->created_at;
       on.erase(*old);
+      tell_intentions(old->destination);
     }
     on.insert(made);
-    tell_intentions();
+    tell_intentions(made->destination);
     return true;
   }
 
-  void tell_intentions() const {
+  void tell_intentions(const model::intention_end& destination) const {
     PRAETOR_ASSERT(at >= on.indexes_.intentions);
     on.indexes_.intentions = at;
     changes.topics.push_back(model::topic::intentions);
+    changes.topics.push_back(
+        model::topic::intentions_to(fold(destination.name)));
   }
 
   result<bool> operator()(const model::intention_remove& command) const {
@@ -178,7 +181,7 @@ struct mesh_table::step {
       return fail(errc::not_found,
                   "Cannot delete non-existent intention: '" + command.id + "'");
     on.erase(*old);
-    tell_intentions();
+    tell_intentions(old->destination);
     return true;
   }
 
@@ -226,7 +229,7 @@ struct mesh_table::step {
       on.insert(one);
     PRAETOR_ASSERT(on.by_ends_.size() == on.intentions_.size());
     if (!before.empty() || !next.empty())
-      tell_intentions();
+      tell_intentions(command.destination);
     return true;
   }
 

@@ -83,6 +83,9 @@ TEST_CASE_FIXTURE(watch_fixture,
   watch(3, query_kind::catalog_services, "");
   web.service->port = 80;
   raft.put(web);
+  CHECK(answered() == numbers{1});
+  web.service->tags = {"new"};
+  raft.put(web);
   CHECK(answered() == numbers{1, 3});
 }
 

@@ -38,6 +38,8 @@ model::service random_service(prng& random) {
   made.name = one_of(random, service_names);
   if (random.below(2) == 0)
     made.tags = {"T1"};
+  if (random.below(3) == 0)
+    made.tags.insert(made.tags.begin(), "t2");
   made.port = static_cast<int>(random.below(2));
   if (random.below(3) == 0) {
     made.kind = "connect-proxy";

@@ -1,0 +1,68 @@
+#!/usr/bin/env python3
+"""Blocking queries ignore the changes of other results."""
+
+import concurrent.futures
+import time
+
+from node import Node, check, equal, main, test, until
+
+PATHS = ("/v1/catalog/node/mine", "/v1/catalog/node-services/mine",
+         "/v1/health/node/mine", "/v1/catalog/services",
+         "/v1/health/state/warning")
+
+
+def register(server, name, port, status="passing"):
+    server.put("/v1/catalog/register", {
+        "Node": name, "Address": "127.0.0.9",
+        "Service": {"Service": "web", "Port": port, "Tags": [status]},
+        "Check": {"Name": "c", "Status": status, "Output": str(port)}})
+
+
+def index_of(node, path, index=0, wait="300ms"):
+    return node.http("GET", f"{path}?index={index}&wait={wait}").ok().index
+
+
+def start(binary, home):
+    server = Node(binary, "-server", "-bootstrap", "-node=s",
+                  data_dir=home / "s").start()
+    agent = Node(binary, "-node=a", f"-retry-join={server.address}",
+                 data_dir=home / "a").start()
+    for name in "sa":
+        until("a member", lambda n=name: server.get(f"/v1/health/node/{n}"))
+    register(server, "mine", 1)
+    return server, agent
+
+
+@test("a query waits through an earlier change of another node")
+def other_node(binary, home):
+    server, agent = start(binary, home)
+    register(server, "other", 1)
+    indexes = {path: index_of(server, path) for path in PATHS}
+    register(server, "other", 2)
+    for node in server, agent:
+        for path, index in indexes.items():
+            began = time.monotonic()
+            equal(index_of(node, path, index), index, path)
+            check(time.monotonic() - began > 0.25, f"{path} did not wait")
+    register(server, "mine", 2, "warning")
+    for path, index in indexes.items():
+        check(index_of(agent, path, index, "5m") > index, path)
+
+
+@test("clients that share a wait never get an index below their own")
+def shared(binary, home):
+    server, agent = start(binary, home)
+    indexes = []
+    for port in range(1, 5):
+        register(server, "other", port)
+        indexes.append(index_of(server, PATHS[0]))
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        results = list(pool.map(
+            lambda index, wait: index_of(agent, PATHS[0], index, wait),
+            indexes, ("2s", "1s", "1s", "500ms")))
+    for sent, received in zip(indexes, results, strict=True):
+        check(received >= sent, f"index {sent} became {received}")
+
+
+if __name__ == "__main__":
+    main()
