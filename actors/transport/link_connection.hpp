@@ -5,12 +5,12 @@
 // other threads arrive by an `outbox`. Part of link.cpp; use carrier.hpp.
 
 #include "actors/runtime/fair_poll.hpp"
-#include "actors/transport/handshake_pool.hpp"
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "actors/transport/peer_failures.hpp"
 #include "actors/transport/round_trip.hpp"
+#include "actors/transport/step_pool.hpp"
 
 #include <caf/mailbox_element.hpp>
 #include <caf/monitorable_actor.hpp>
@@ -153,7 +153,7 @@ public:
                                            // address
   peer_failures failures;
   link_counts counts;
-  handshake_pool handshakes;
+  step_pool handshakes;
   gateway_routes gateways;
   /// By datacenter: the gateway of the latest successful connection.
   std::map<std::string, std::string> working_gateways;
@@ -310,7 +310,7 @@ private:
                                                     // peer's hello
   /// While a handshake step has the TLS stream, `secure_` is empty, and nothing
   /// is read or written.
-  std::optional<handshake_pool::ticket> step_;
+  std::optional<step_pool::ticket> step_;
   std::size_t step_bytes_ = 0;
   frame_reader reader_;
   std::string trouble_; // why a frame was refused

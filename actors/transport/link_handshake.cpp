@@ -60,11 +60,11 @@ void connection::queue_handshake(std::string_view bytes) {
   set_reading(false);
   auto stream = std::make_shared<praetor::io::tls_stream>(std::move(*secure_));
   secure_.reset();
-  auto rank = has_tls_reply_ ? handshake_rank::started : handshake_rank::fresh;
+  auto rank = has_tls_reply_ ? step_rank::started : step_rank::fresh;
   auto self = shared_from_this();
   step_bytes_ = bytes.size();
   step_ = core_->handshakes.add(
-      has_priority() ? handshake_rank::server : rank,
+      has_priority() ? step_rank::server : rank,
       {[self] { return !self->close_if_abandoned(); },
        [stream, input = std::string(bytes)] { stream->on_bytes(input); },
        [self, stream] { self->resume_handshake(std::move(*stream)); }});

@@ -1,10 +1,10 @@
-#include "actors/transport/handshake_pool.hpp"
+#include "actors/transport/step_pool.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-namespace praetor::actors::io::handshake_pool_test {
+namespace praetor::actors::io::step_pool_test {
 namespace {
 
 TEST_CASE(
@@ -12,7 +12,7 @@ TEST_CASE(
   std::mutex mutex;
   std::condition_variable changed;
   std::deque<std::function<void()>> posted;
-  handshake_pool pool(1, [&](std::function<void()> work) {
+  step_pool pool(1, [&](std::function<void()> work) {
     const std::scoped_lock lock(mutex);
     posted.push_back(std::move(work));
     changed.notify_one();
@@ -21,7 +21,7 @@ TEST_CASE(
   std::size_t started = 0;
   std::size_t finished = 0;
   auto owner = std::this_thread::get_id();
-  auto add = [&](handshake_rank rank, char name) {
+  auto add = [&](step_rank rank, char name) {
     return pool.add(rank, {[&, name] {
                              ++started;
                              return name != 'x';
@@ -33,15 +33,15 @@ TEST_CASE(
                            },
                            [&] { ++finished; }});
   };
-  add(handshake_rank::fresh, 'e');
-  add(handshake_rank::fresh, 'd');
-  add(handshake_rank::fresh, 'x');
-  add(handshake_rank::started, 'b');
-  add(handshake_rank::started, 'c');
-  add(handshake_rank::server, 'a');
-  pool.cancel(add(handshake_rank::server, 'y'));
+  add(step_rank::fresh, 'e');
+  add(step_rank::fresh, 'd');
+  add(step_rank::fresh, 'x');
+  add(step_rank::started, 'b');
+  add(step_rank::started, 'c');
+  add(step_rank::server, 'a');
+  pool.cancel(add(step_rank::server, 'y'));
   pool.dispatch();
-  CHECK(started == handshake_pool::steps_per_worker);
+  CHECK(started == step_pool::steps_per_worker);
   while (finished < 5) {
     pool.dispatch();
     std::unique_lock lock(mutex);
@@ -54,4 +54,4 @@ TEST_CASE(
 }
 
 } // namespace
-} // namespace praetor::actors::io::handshake_pool_test
+} // namespace praetor::actors::io::step_pool_test

@@ -1,8 +1,8 @@
 #pragma once
 
-// Runs the public-key operations of TLS handshakes on worker threads. The unit
-// of work is a step: the processing of bytes that have already arrived. A peer
-// that stays silent therefore occupies no worker.
+// Runs the transport's slow work, such as the public-key operations of TLS
+// handshakes, on worker threads. The unit of work is a step: the processing of
+// bytes that are already here. A silent peer therefore occupies no worker.
 
 #include <condition_variable>
 #include <cstdint>
@@ -16,13 +16,13 @@
 namespace praetor::actors::io {
 
 /// In order of priority.
-enum class handshake_rank : std::uint8_t {
+enum class step_rank : std::uint8_t {
   server,  // no agent can be served until the servers have a leader
   started, // the earlier steps are wasted if the peer gives up
   fresh,
 };
 
-struct handshake_step {
+struct pool_step {
   /// Called just before the step starts. False drops it.
   std::function<bool()> is_wanted;
   /// The only function that is called on a worker.
@@ -32,22 +32,22 @@ struct handshake_step {
 
 /// Belongs to one thread, on which `post` must run its argument later. The
 /// workers start on demand.
-class handshake_pool {
+class step_pool {
 public:
   using poster = std::function<void(std::function<void()>)>;
-  using ticket = std::pair<handshake_rank, std::int64_t>;
+  using ticket = std::pair<step_rank, std::int64_t>;
 
   /// Enough to occupy a worker until the owner's next turn.
   static constexpr std::size_t steps_per_worker = 2;
 
-  handshake_pool(std::size_t workers_max, poster post)
+  step_pool(std::size_t workers_max, poster post)
       : workers_max_(workers_max), post_(std::move(post)) {}
-  ~handshake_pool() { stop(); }
-  handshake_pool(const handshake_pool&) = delete;
-  handshake_pool& operator=(const handshake_pool&) = delete;
+  ~step_pool() { stop(); }
+  step_pool(const step_pool&) = delete;
+  step_pool& operator=(const step_pool&) = delete;
 
   /// Only queues the step; see `dispatch`.
-  ticket add(handshake_rank rank, handshake_step step);
+  ticket add(step_rank rank, pool_step step);
   /// Has no effect on a step that has started.
   void cancel(ticket step) { waiting_.erase(step); }
   /// Starts as many waiting steps as the workers can take.
@@ -62,13 +62,13 @@ private:
   std::size_t workers_max_;
   poster post_;
   std::int64_t added_ = 0;
-  std::map<ticket, handshake_step> waiting_;
-  std::map<ticket, handshake_step> running_;
+  std::map<ticket, pool_step> waiting_;
+  std::map<ticket, pool_step> running_;
   std::vector<std::thread> workers_;
 
   std::mutex mutex_; // guards what follows
   std::condition_variable changed_;
-  std::deque<std::pair<ticket, const handshake_step*>> jobs_; // in `running_`
+  std::deque<std::pair<ticket, const pool_step*>> jobs_; // in `running_`
   bool is_stopped_ = false;
 };
 

@@ -1,4 +1,4 @@
-#include "actors/transport/handshake_pool.hpp"
+#include "actors/transport/step_pool.hpp"
 
 #include <pthread.h>
 #include <utility>
@@ -7,15 +7,14 @@ namespace praetor::actors::io {
 
 // Fresh handshakes start newest first. In arrival order, a long queue would
 // reach each one just as its peer gives up, and none would ever complete.
-handshake_pool::ticket handshake_pool::add(handshake_rank rank,
-                                           handshake_step step) {
+step_pool::ticket step_pool::add(step_rank rank, pool_step step) {
   ++added_;
-  const ticket position{rank, rank == handshake_rank::fresh ? -added_ : added_};
+  const ticket position{rank, rank == step_rank::fresh ? -added_ : added_};
   waiting_.emplace(position, std::move(step));
   return position;
 }
 
-void handshake_pool::dispatch() {
+void step_pool::dispatch() {
   while (!waiting_.empty() &&
          running_.size() < workers_max_ * steps_per_worker) {
     auto next = waiting_.extract(waiting_.begin());
@@ -30,8 +29,8 @@ void handshake_pool::dispatch() {
   }
 }
 
-void handshake_pool::work() {
-  pthread_setname_np(pthread_self(), "praetor-tls");
+void step_pool::work() {
+  pthread_setname_np(pthread_self(), "praetor-link");
   for (;;) {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this] { return is_stopped_ || !jobs_.empty(); });
@@ -45,12 +44,12 @@ void handshake_pool::work() {
   }
 }
 
-void handshake_pool::finish(ticket step) {
+void step_pool::finish(ticket step) {
   if (auto finished = running_.extract(step))
     finished.mapped().done();
 }
 
-void handshake_pool::stop() {
+void step_pool::stop() {
   {
     const std::scoped_lock lock(mutex_);
     is_stopped_ = true;
