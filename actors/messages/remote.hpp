@@ -14,6 +14,7 @@
 #include "protocol/base/time.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -127,6 +128,10 @@ struct remote_reply {
   http::read_source source;
   /// See `rendered::records`. It is not transmitted.
   std::shared_ptr<const model::record_set> records = {};
+  /// Replaces `body` if `io::queues_body` says so, and is charged to `client`
+  /// until it is sent. The receiver finds it in `body`.
+  std::shared_ptr<const std::string> queued_body = nullptr;
+  client_id client{};
 };
 
 /// The value of a header that one of our nodes has set, or "".
@@ -140,7 +145,7 @@ inline std::string header_of(const remote_reply& from, std::string_view name) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_reply& x) {
   auto& [failure, status, content_type, headers, body, is_read, source,
-         local_records] = x;
+         local_records, local_queued_body, local_client] = x;
   return f(failure, status, content_type, headers, body, is_read, source);
 }
 

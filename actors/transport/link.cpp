@@ -50,11 +50,36 @@ link_core::link_core(caf::actor_system& with, loop& lives_on,
     : system(with), on(lives_on), settings(std::move(made_with)),
       chance(settings.seed),
       accepted_of_one(settings.limits.accepted_of_one_max),
-      handshakes(settings.handshake_workers,
-                 [this](std::function<void()> work) {
-                   on.post([alive = shared_from_this(),
-                            work = std::move(work)] { work(); });
-                 }) {}
+      handshakes(settings.handshake_workers, poster()),
+      body_workers_(std::max<std::size_t>(1, settings.handshake_workers),
+                    poster()) {}
+
+step_pool::poster link_core::poster() {
+  return [this](std::function<void()> work) {
+    on.post([alive = shared_from_this(), work = std::move(work)] { work(); });
+  };
+}
+
+void link_core::offload(std::function<void()> work,
+                        std::function<void()> done) {
+  body_workers_.add(step_rank::started, {[] { return true; },
+                                         [work = std::move(work)]() mutable {
+                                           std::exchange(work, {})();
+                                         },
+                                         std::move(done)});
+}
+
+memory_charge link_core::make_charge(std::function<void()> evict) {
+  return {client_memory(), memory_use::request,
+          [weak = weak_from_this(), evict = std::move(evict)] {
+            auto self = weak.lock();
+            if (!self)
+              return;
+            const std::scoped_lock lock(self->mutex);
+            if (self->now == phase::started)
+              self->on.post(evict);
+          }};
+}
 
 void link_core::begin() {
   PRAETOR_ASSERT(on.on_thread());
@@ -105,6 +130,7 @@ void link_core::end() {
     one->close("the agent is shutting down");
   PRAETOR_ASSERT(connections.empty());
   handshakes.stop();
+  body_workers_.stop();
   unswept_.clear();
   dirty_.clear();
   close_and_delete(end_of_turn_);
@@ -176,6 +202,7 @@ void link_core::flush() {
   });
   dirty_.insert(dirty_.begin(), due.begin(), due.end());
   on.drain();
+  body_workers_.dispatch();
   if (!dirty_.empty() || !unswept_.empty())
     on.post([] {}); // prevents the loop from sleeping
 }

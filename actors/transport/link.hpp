@@ -54,8 +54,8 @@ struct link_limits {
   span stranger_max = std::chrono::minutes(1);
   /// Such peers at once: strangers take no place from those who belong here.
   std::size_t strangers_max = 256;
-  /// Bytes that may wait on one connection for a peer that reads slowly. A
-  /// frame is taken while fewer than this wait.
+  /// Bytes that may wait on one connection for a peer that reads slowly. Above
+  /// this, the connecting side rejects requests, and the other reads none.
   std::size_t control_queue_bytes_max = 8u << 20;
   std::size_t bulk_queue_bytes_max = 32u << 20;
   /// Requests that may wait on one connection: some seconds of full load.
@@ -92,7 +92,8 @@ struct link_settings {
   /// Names of actors that peers without a certificate reach, too, if `tls` lets
   /// them in at all.
   std::vector<caf::atom_value> for_strangers;
-  /// Threads for TLS handshakes. With 0, they run on the loop.
+  /// Threads for TLS handshakes. With 0, they run on the loop. As many
+  /// others, and at least one, compress and decompress large replies.
   std::size_t handshake_workers = 1;
   /// For the jitter of retries.
   std::uint64_t seed = 1;

@@ -30,79 +30,12 @@ private:
   caf::atom_value target_;
 };
 
-class answer_ref final : public caf::monitorable_actor {
-public:
-  answer_ref(caf::actor_config& config, std::shared_ptr<link_core> core,
-             const std::shared_ptr<connection>& to, std::shared_ptr<outbox> box)
-      : monitorable_actor(config), core_(std::move(core)), to_(to),
-        gauge_(to->gauge()), queue_max_(core_->queue_max(to->by())),
-        box_(std::move(box)) {}
-  const char* name() const override { return "answer_ref"; }
-
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) override {
-    if (!what->mid.is_response())
-      return; // only answers go back to the peer that connected
-    frame_header header{frame_kind::answer,
-                        what->mid.request_id().integer_value(), 0};
-    if (core_->on.on_thread() && box_->empty()) {
-      auto to = to_.lock();
-      if (!to || !to->is_up())
-        return;
-      auto& out = to->tail();
-      auto before = out.size();
-      append(out, header, what->content());
-      *gauge_ += out.size() - before;
-      to->appended(out.size() - before, 0, {});
-      return;
-    }
-    outgoing one;
-    append(one.frame, header, what->content());
-    auto size = one.frame.size();
-    *gauge_ += size;
-    if (!box_->put(one, false, [this] {
-          core_->on.post([to = to_, box = box_] { flush(to, *box); });
-        }))
-      *gauge_ -= size;
-  }
-
-private:
-  // If the answer cannot be sent, an error is: the requester must hear
-  // something.
-  void append(std::vector<char>& out, const frame_header& header,
-              const caf::type_erased_tuple& what) {
-    status ok = *gauge_ < (is_large_reply(what) ? 1 : 2) * queue_max_
-                    ? append_frame(core_->system, out, header, what)
-                    : fail(errc::unavailable, "the queue is full");
-    if (ok)
-      return;
-    ok =
-        append_frame(core_->system, out, header,
-                     caf::make_message(make_error(
-                         caf::sec::request_receiver_down,
-                         "failed to send the response: " + ok.failure().text)));
-    PRAETOR_ASSERT(ok);
-  }
-
-  static void flush(const std::weak_ptr<connection>& to, outbox& box) {
-    auto here = to.lock();
-    for (auto& one : box.take())
-      if (here && here->is_up())
-        here->send(std::move(one));
-  }
-
-  std::shared_ptr<link_core> core_;
-  std::weak_ptr<connection> to_;
-  byte_gauge gauge_;
-  std::size_t queue_max_;
-  std::shared_ptr<outbox> box_;
-};
-
-template <class T, class... Ts>
-caf::strong_actor_ptr make(caf::actor_system& system, Ts&&... xs) {
-  caf::actor_config config;
-  return caf::make_actor<T, caf::strong_actor_ptr>(
-      system.next_actor_id(), system.node(), &system, config,
-      std::forward<Ts>(xs)...);
+asked requester_of(caf::mailbox_element& message) {
+  asked requester{message.sender, message.mid};
+  if (const auto& values = message.content();
+      values.size() == 2 && values.match_element<remote_request>(1))
+    requester.client = claimed_client(values.get_as<remote_request>(1));
+  return requester;
 }
 
 } // namespace
@@ -110,14 +43,10 @@ caf::strong_actor_ptr make(caf::actor_system& system, Ts&&... xs) {
 caf::strong_actor_ptr make_remote_ref(caf::actor_system& system,
                                       std::shared_ptr<channel> to,
                                       caf::atom_value target) {
-  return make<remote_ref>(system, std::move(to), target);
-}
-
-caf::strong_actor_ptr make_answer_ref(std::shared_ptr<link_core> core,
-                                      const std::shared_ptr<connection>& to,
-                                      std::shared_ptr<outbox> box) {
-  auto& system = core->system;
-  return make<answer_ref>(system, std::move(core), to, std::move(box));
+  caf::actor_config config;
+  return caf::make_actor<remote_ref, caf::strong_actor_ptr>(
+      system.next_actor_id(), system.node(), &system, config, std::move(to),
+      target);
 }
 
 channel::channel(std::shared_ptr<link_core> core, std::string address,
@@ -160,7 +89,7 @@ void channel::submit(caf::atom_value target, caf::mailbox_element& what,
     submit_here(header, what);
     return;
   }
-  outgoing one{{}, header.id, std::move(by)};
+  outgoing one{{}, header.id, requester_of(what)};
   if (auto ok = append_frame(core_->system, one.frame, header, what.content());
       !ok)
     return refuse(one.by, caf::sec::runtime_error, ok.failure().text, unit);
@@ -179,7 +108,7 @@ void channel::submit(caf::atom_value target, caf::mailbox_element& what,
 // On the loop's thread, serializes straight into the connection's output.
 bool channel::submit_here(const frame_header& header,
                           caf::mailbox_element& what) {
-  asked by{what.sender, what.mid};
+  auto by = requester_of(what);
   auto& out = socket_->tail();
   auto before = out.size();
   if (auto ok = append_frame(core_->system, out, header, what.content()); !ok) {

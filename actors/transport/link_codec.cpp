@@ -7,6 +7,7 @@
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
 #include <caf/error.hpp>
+#include <caf/sec.hpp>
 
 #include <exception>
 
@@ -101,6 +102,19 @@ status append_frame(caf::actor_system& system, std::vector<char>& out,
   }
   put_header(out, at, header);
   return {};
+}
+
+void append_answer(caf::actor_system& system, std::vector<char>& out,
+                   std::uint64_t id, const caf::type_erased_tuple& what) {
+  const frame_header header{frame_kind::answer, id, 0};
+  auto ok = append_frame(system, out, header, what);
+  if (ok)
+    return;
+  auto why =
+      caf::make_error(caf::sec::request_receiver_down,
+                      "failed to send the response: " + ok.failure().text);
+  ok = append_frame(system, out, header, caf::make_message(std::move(why)));
+  PRAETOR_ASSERT(ok);
 }
 
 result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,

@@ -26,4 +26,8 @@ result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
                                               frame_kind kind,
                                               std::string_view payload);
 
+/// Appends the answer to a request, or an error if it cannot be encoded.
+void append_answer(caf::actor_system& system, std::vector<char>& out,
+                   std::uint64_t id, const caf::type_erased_tuple& what);
+
 } // namespace praetor::actors::io

@@ -6,6 +6,7 @@
 #include "actors/net/socket_state.hpp"
 #include "actors/net/sockets.hpp"
 #include "actors/runtime/turn.hpp"
+#include "actors/transport/reply_assembly.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -176,6 +177,10 @@ void connection::close(const std::string& why, error_cause cause) {
     core_->handshakes.cancel(*step_);
   *gauge_ -= std::exchange(unsent_, 0);
   out_.clear();
+  backlog_.reset();
+  assemblies_.clear();
+  if (auto replies = std::exchange(replies_, nullptr))
+    replies->clear();
   answers_ = nullptr;
   if (box_)
     box_->end();
@@ -262,6 +267,8 @@ result<std::size_t> connection::on_hello(std::string_view bytes) {
   greeted_ = true;
   meter_.assume(tcp_round_trip(descriptor()));
   set_tcp_timeout(round_trip());
+  if (dialled_)
+    send_ping(ping_kind::takes_parts);
   if (auto who = who_.lock())
     who->on_up();
   auto used = (*found)->size - before;
@@ -280,8 +287,9 @@ bool connection::on_frame(std::string_view frame) {
 
 status connection::on_whole_frame(const frame_header& header,
                                   std::string_view payload) {
-  bool is_answer =
-      header.kind == frame_kind::answer || header.kind == frame_kind::failure;
+  bool is_answer = header.kind == frame_kind::answer ||
+                   header.kind == frame_kind::failure ||
+                   header.kind == frame_kind::part;
   bool has_id = is_answer || header.kind == frame_kind::request;
   if (header.kind == frame_kind::ping) {
     on_ping(header.target);
@@ -300,6 +308,8 @@ status connection::on_whole_frame(const frame_header& header,
   if (!has_id && header.id != 0)
     return fail(errc::bad_input,
                 "protocol error: a one-way message has a request ID");
+  if (header.kind == frame_kind::part)
+    return on_part(header, payload);
   if (is_answer)
     on_answer(header, payload);
   else
@@ -315,7 +325,7 @@ void connection::on_request(const frame_header& header,
     log::debug("agent.link: dropped a message: from={} error=\"{}\"", peer_,
                why);
     if (is_request)
-      refuse(header.id, code, std::move(why));
+      respond(header.id, caf::make_message(make_error(code, std::move(why))));
   };
   auto name = static_cast<caf::atom_value>(header.target);
   if (is_stranger() && !core_->is_for_strangers(name))
@@ -366,6 +376,11 @@ void connection::on_answer(const frame_header& header,
   auto one = std::move(found->second);
   pending_.erase(found);
   auto what = read_payload(core_->system, header.kind, payload);
+  auto parts = assemblies_.extract(header.id);
+  if (parts && what && what->match_elements<remote_reply>())
+    if (const auto& head = what->get_as<remote_reply>(0);
+        head.failure.code == errc::ok)
+      return parts.mapped()->finish(std::move(one), head);
   if (what)
     return one.answer(*std::move(what), &core_->on);
   ++core_->counts.unreadable;
@@ -373,14 +388,15 @@ void connection::on_answer(const frame_header& header,
   one.fail(caf::sec::request_receiver_down, what.failure().text, &core_->on);
 }
 
-void connection::refuse(std::uint64_t id, caf::sec code, std::string why) {
-  auto& out = tail();
-  auto before = out.size();
-  auto ok = append_frame(core_->system, out, {frame_kind::answer, id, 0},
-                         caf::make_message(make_error(code, std::move(why))));
-  PRAETOR_ASSERT(ok);
-  *gauge_ += out.size() - before;
-  appended(out.size() - before, 0, {});
+status connection::on_part(const frame_header& header,
+                           std::string_view payload) {
+  auto request = pending_.find(header.id);
+  if (request == pending_.end())
+    return {}; // of a second answer
+  auto& parts = assemblies_[header.id];
+  if (!parts)
+    parts = std::make_shared<reply_assembly>(*core_, request->second.client);
+  return parts->add(payload, header.target);
 }
 
 } // namespace praetor::actors::io

@@ -9,6 +9,7 @@
 #include "actors/transport/link_codec.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "actors/transport/peer_failures.hpp"
+#include "actors/transport/reply_queue.hpp"
 #include "actors/transport/round_trip.hpp"
 #include "actors/transport/step_pool.hpp"
 
@@ -26,11 +27,13 @@ namespace praetor::actors::io {
 class channel;
 class connection;
 class link_core;
+class reply_assembly;
 
 /// A request under way. `who` gets the answer or the failure.
 struct asked {
   caf::strong_actor_ptr who;
   caf::message_id mid;
+  client_id client{}; // is charged for the parts of the answer
 
   void answer(caf::message what, caf::execution_unit* unit) const {
     if (who && mid.is_request())
@@ -46,6 +49,8 @@ struct outgoing {
   std::vector<char> frame;
   std::uint64_t id = 0; // of a request; 0 for other frames
   asked by;
+  /// Instead of a frame: the reply to `id`, for the `reply_queue`.
+  std::unique_ptr<remote_reply> unencoded = nullptr;
 };
 
 /// Hands frames from any thread to the loop's thread, in order.
@@ -113,6 +118,10 @@ public:
   void remove(const std::shared_ptr<connection>& one);
   /// Has the connection's output written at the end of the turn.
   void mark_dirty(std::shared_ptr<connection> one);
+  /// Runs and destroys `work` on a worker, and then runs `done` on the loop.
+  void offload(std::function<void()> work, std::function<void()> done);
+  /// A charge whose eviction is handled on the loop.
+  memory_charge make_charge(std::function<void()> evict);
   link_hello hello(priority by) const {
     return {settings.cluster, settings.node, settings.incarnation, by};
   }
@@ -154,6 +163,7 @@ public:
   peer_failures failures;
   link_counts counts;
   step_pool handshakes;
+  std::map<const std::string*, std::shared_ptr<parted_body>> parted_bodies;
   gateway_routes gateways;
   /// By datacenter: the gateway of the latest successful connection.
   std::map<std::string, std::string> working_gateways;
@@ -176,7 +186,9 @@ private:
   void sweep();
   void drop_unheld();
   void flush();
+  step_pool::poster poster();
 
+  step_pool body_workers_;
   uv_prepare_t* end_of_turn_ = nullptr;
   uv_timer_t* ticker_ = nullptr;
   std::vector<std::shared_ptr<connection>> dirty_;
@@ -222,6 +234,7 @@ public:
   }
   bool is_dialled() const { return dialled_; }
   bool is_stranger() const { return kind_ == peer_kind::stranger; }
+  bool peer_takes_parts() const { return peer_takes_parts_; }
   priority by() const { return by_; }
   const std::string& peer() const { return peer_; }
   std::size_t pending() const { return pending_.size(); }
@@ -234,6 +247,12 @@ public:
   /// to `tail()`, then pass its size to `appended`.
   std::vector<char>& tail();
   bool appended(std::size_t bytes, std::uint64_t id, asked by);
+  void send_frame(const frame_header& header, std::string_view payload);
+  void respond(std::uint64_t id, const caf::type_erased_tuple& what);
+  /// For a reply that has a `queued_body`.
+  void queue_reply(std::uint64_t id, remote_reply reply);
+  /// Takes no more from the `reply_queue` until the current output is written.
+  void pause_replies();
 
   void write();
   void check_time(span now);
@@ -273,10 +292,14 @@ private:
   status on_whole_frame(const frame_header& header, std::string_view payload);
   void on_request(const frame_header& header, std::string_view payload);
   void on_answer(const frame_header& header, std::string_view payload);
-  void refuse(std::uint64_t id, caf::sec code, std::string why);
+  status on_part(const frame_header& header, std::string_view payload);
   void send_ping(ping_kind kind);
   void on_ping(std::uint64_t kind);
   std::size_t encrypt(std::vector<char>& into);
+  void control_flow();
+  void charge_backlog();
+  void write_soon();
+  void write_plain();
   void write_secure();
   void drop(std::size_t bytes);
   void queue_rest();
@@ -297,6 +320,7 @@ private:
   bool prefers_tls_ = false;
   bool is_verified_ = false;    // the handshake checked certificates
   bool must_reconnect_ = false; // on the server's request
+  bool peer_takes_parts_ = false;
   bool greeted_ = false;
   bool closed_ = false;
   peer_kind kind_ = peer_kind::unknown; // by its certificate
@@ -317,6 +341,10 @@ private:
   std::unordered_map<std::uint64_t, asked> pending_;
   caf::strong_actor_ptr answers_; // sender of all requests of the peer
   std::shared_ptr<outbox> box_;   // its answers from other threads
+  std::map<std::uint64_t, std::shared_ptr<reply_assembly>> assemblies_;
+  std::shared_ptr<reply_queue> replies_; // created on demand
+  std::size_t bytes_before_replies_ = 0; // see `pause_replies`
+  std::optional<memory_charge> backlog_; // for `unsent_`, if that is large
 
   std::deque<std::vector<char>> out_;
   std::size_t written_of_front_ = 0;

@@ -13,6 +13,10 @@
 // The payload is a message as CAF serializes it; that of a failure is u8 code |
 // u64 category | the error's context as such a message. No length is trusted:
 // each is checked before memory is reserved for it.
+//
+// If the connecting side has sent the ping `takes_parts`, a large body of a
+// `remote_reply` precedes its answer in frames of the kind `part`
+// (body_parts.hpp). An answer that reports a failure cancels them.
 
 #include "actors/transport/carrier.hpp"
 #include "protocol/base/ids.hpp"
@@ -74,15 +78,17 @@ enum class frame_kind : std::uint8_t {
   request, // to the actor `target`
   answer,  // to the request with this id
   failure, // the same, if the answer is an error
+  part,    // of the answer's body; `target` is its size before compression
 };
-inline constexpr std::uint8_t frame_kinds = 5;
+inline constexpr std::uint8_t frame_kinds = 6;
 
 /// An unknown value counts as `keep_alive`, as all do in earlier releases.
 enum class ping_kind : std::uint8_t {
   keep_alive,
   echo_request,
   echo,
-  reconnect, // the server now requires TLS with a client certificate
+  reconnect,   // the server now requires TLS with a client certificate
+  takes_parts, // sent before the first request
 };
 
 struct frame_header {

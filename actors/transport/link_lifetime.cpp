@@ -36,6 +36,8 @@ void connection::on_ping(std::uint64_t kind) {
     set_tcp_timeout(round_trip());
   } else if (kind == static_cast<std::uint64_t>(ping_kind::reconnect)) {
     must_reconnect_ = true;
+  } else if (kind == static_cast<std::uint64_t>(ping_kind::takes_parts)) {
+    peer_takes_parts_ = true;
   }
 }
 

@@ -50,9 +50,13 @@ bool connection::appended(std::size_t bytes, std::uint64_t id, asked by) {
   if (id != 0)
     pending_.emplace(id, std::move(by));
   unsent_ += bytes;
+  write_soon();
+  return true;
+}
+
+void connection::write_soon() {
   if (!std::exchange(dirty_, true))
     core_->mark_dirty(shared_from_this());
-  return true;
 }
 
 bool connection::send(outgoing one) {
@@ -72,7 +76,14 @@ void connection::write() {
   if (step_)
     return;
   if (secure_)
-    return write_secure();
+    write_secure();
+  else
+    write_plain();
+  if (!dialled_ && is_up())
+    control_flow();
+}
+
+void connection::write_plain() {
   while (!closed_ && !writing_ && !out_.empty()) {
     std::array<uv_buf_t, pieces_per_write> pieces;
     std::size_t count = 0;
@@ -129,11 +140,8 @@ std::size_t connection::encrypt(std::vector<char>& into) {
 
 void connection::write_secure() {
   for (int writes = 0; !closed_ && !writing_; ++writes) {
-    if (writes == secure_writes_per_turn) {
-      dirty_ = true;
-      core_->mark_dirty(shared_from_this());
-      return;
-    }
+    if (writes == secure_writes_per_turn)
+      return write_soon();
     std::vector<char> cipher;
     auto bytes = encrypt(cipher);
     if (cipher.empty())
@@ -158,6 +166,7 @@ void connection::write_secure() {
 void connection::written(std::size_t bytes) {
   PRAETOR_ASSERT(unsent_ >= bytes);
   unsent_ -= bytes;
+  bytes_before_replies_ -= std::min(bytes, bytes_before_replies_);
   *gauge_ -= bytes;
   sent_ = link_clock();
 }
@@ -226,13 +235,19 @@ void connection::queue(std::unique_ptr<write_request> request,
   }
 }
 
-void connection::send_ping(ping_kind kind) {
+void connection::send_frame(const frame_header& header,
+                            std::string_view payload) {
   auto& out = tail();
   auto at = out.size();
   out.resize(at + frame_header_bytes);
-  put_header(out, at, {frame_kind::ping, 0, static_cast<std::uint64_t>(kind)});
-  *gauge_ += frame_header_bytes;
-  appended(frame_header_bytes, 0, {});
+  out.insert(out.end(), payload.begin(), payload.end());
+  put_header(out, at, header);
+  *gauge_ += out.size() - at;
+  appended(out.size() - at, 0, {});
+}
+
+void connection::send_ping(ping_kind kind) {
+  send_frame({frame_kind::ping, 0, static_cast<std::uint64_t>(kind)}, {});
 }
 
 } // namespace praetor::actors::io

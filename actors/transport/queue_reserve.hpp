@@ -15,12 +15,4 @@ inline bool renews_session(const caf::type_erased_tuple& message) {
          message.get_as<caf::atom_value>(0) == at::renew::value;
 }
 
-/// Other replies have a reserve in the queue, so that one client's large reads
-/// cannot cost another the outcome of its write.
-inline bool is_large_reply(const caf::type_erased_tuple& message) {
-  constexpr std::size_t small_body_bytes_max = 128U << 10;
-  return message.match_elements<remote_reply>() &&
-         message.get_as<remote_reply>(0).body.size() > small_body_bytes_max;
-}
-
 } // namespace praetor::actors::io

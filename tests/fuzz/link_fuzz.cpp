@@ -4,6 +4,7 @@
 
 #include "actors/messages/type_table.hpp"
 #include "actors/runtime/caf/raft_codec.hpp"
+#include "actors/transport/body_parts.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "protocol/base/assert.hpp"
 #include "tests/support/wire_config.hpp"
@@ -60,6 +61,12 @@ void try_payload(actors::io::frame_kind kind, std::string_view payload) {
   PRAETOR_ASSERT(again);
 }
 
+void try_part(std::string_view part, std::size_t plain_bytes) {
+  std::string body;
+  if (actors::io::append_part(body, part, plain_bytes))
+    PRAETOR_ASSERT(body.size() == plain_bytes);
+}
+
 std::vector<std::string> frames_of(std::string_view bytes, std::size_t piece) {
   actors::io::frame_reader reader;
   std::vector<std::string> found;
@@ -87,9 +94,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   PRAETOR_ASSERT(frames_of(bytes, 7) == frames);
   for (auto& frame : frames) {
     auto header = actors::io::decode_header(frame);
-    if (header)
-      try_payload(header->kind, std::string_view(frame).substr(
-                                    actors::io::frame_header_bytes));
+    auto payload =
+        std::string_view(frame).substr(actors::io::frame_header_bytes);
+    if (header && header->kind == actors::io::frame_kind::part)
+      try_part(payload, header->target);
+    else if (header)
+      try_payload(header->kind, payload);
   }
   return 0;
 }

@@ -10,6 +10,7 @@
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/monotonic_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/transport/answer_ref.hpp"
 #include "actors/transport/state_index.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
@@ -56,7 +57,10 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   check_views_later(self);
   if (one.reports_state_index)
     set_state_index(head, served_index(state.with->readers->source()));
-  if (body && one.takes_parts && body->size() > whole_body_bytes_max) {
+  if (body && io::queues_body(one.sender, head, body->size())) {
+    head.queued_body = std::move(body);
+    head.client = one.usage.client();
+  } else if (body && one.takes_parts && body->size() > whole_body_bytes_max) {
     head = state.rests.begin(std::move(head), body, state.with->time->now());
     expire_later(self);
   } else if (body) {
@@ -67,7 +71,7 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
 
 void pass_on(rpc_server_ptr self, std::uint64_t number, remote_reply what) {
   std::shared_ptr<const std::string> body;
-  if (what.body.size() > whole_body_bytes_max)
+  if (what.body.size() >= io::queued_body_bytes_min)
     body = std::make_shared<const std::string>(std::move(what.body));
   deliver(self, number, std::move(what), body);
 }
@@ -279,6 +283,7 @@ void route_call(rpc_server_ptr self, const open_request& to,
 
 reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto& state = self->state;
+  auto sender = self->current_sender();
   auto promise = self->make_response_promise<remote_reply>();
   if (auto part = state.rests.next(asked, state.with->time->now())) {
     promise.deliver(*std::move(part));
@@ -311,6 +316,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     return promise;
   auto& to = *opened;
   auto& one = state.calls.at(to.number);
+  one.sender = std::move(sender);
   one.ticket = asked.ticket;
   one.is_write = writes > 0;
   one.takes_parts = request.find_header(takes_parts_header) != nullptr;

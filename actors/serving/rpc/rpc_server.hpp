@@ -31,6 +31,7 @@ struct rpc_server_state : rpc_server_parts {
   struct call {
     std::uint64_t ticket = 0; // the caller's
     std::function<void(remote_reply)> deliver;
+    caf::strong_actor_ptr sender; // of a forwarded HTTP request
     std::function<void(const model::outcome&)> on_outcome; // an agent's write
     std::shared_ptr<const http::read_action> asked;        // while it watches
     bool is_remote = false; // another datacenter carries it out
