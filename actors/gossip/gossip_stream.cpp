@@ -47,6 +47,13 @@ std::size_t length_of(const std::string& frame) {
   return length;
 }
 
+// Options only save packets, so a failure does not matter.
+void set_tcp_option(const uv_tcp_t* socket, int option, int value) {
+  uv_os_fd_t descriptor = -1;
+  if (uv_fileno(reinterpret_cast<const uv_handle_t*>(socket), &descriptor) == 0)
+    setsockopt(descriptor, IPPROTO_TCP, option, &value, sizeof value);
+}
+
 std::uint64_t milliseconds_of(span time) {
   return static_cast<std::uint64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(std::max(time, span{}))
@@ -133,7 +140,10 @@ void gossip_stream::connect_next() {
   while (next_ < addresses_.size()) {
     auto& address = addresses_[next_++];
     socket_ = new uv_tcp_t{};
-    uv_tcp_init(loop_.raw(), socket_);
+    if (uv_tcp_init_ex(loop_.raw(), socket_, address.ss_family) != 0)
+      uv_tcp_init(loop_.raw(), socket_); // the connect reports the error
+    // The request and the FIN carry our acknowledgements.
+    set_tcp_option(socket_, TCP_QUICKACK, 0);
     socket_->data = this;
     bind_in_lab(*socket_);
     auto* request = new held<uv_connect_t>;
@@ -250,6 +260,7 @@ void gossip_stream::answer(std::string bytes) {
     return;
   if (bytes.empty())
     return close();
+  set_tcp_option(socket_, TCP_CORK, 1); // the response carries the FIN
   send(std::move(bytes));
 }
 
