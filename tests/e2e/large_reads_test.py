@@ -2,7 +2,9 @@
 """Large reads are compressed, filtered for each token, and canceled."""
 
 import gzip
+import os
 import socket
+from concurrent.futures import ThreadPoolExecutor
 
 from advisories import ROOT, Client, acl_settings, grant, start_with_acls
 from bulk import start_client
@@ -42,6 +44,26 @@ def _(binary, home):
     register(root, INSTANCES)
     changed = root.get(WEB)
     until("the view", lambda: root.at(agent).get(f"{WEB}?cached") == changed)
+
+
+@test("large reads through an agent make no other request fail")
+def _(binary, home):
+    root = start_with_acls(binary)
+    agent = root.at(start_client(binary, home, root.node, acl=acl_settings()))
+    for key in range(10):
+        root.put(f"/v1/kv/k/{key}",
+                 os.urandom(400_000) if key % 2 else "x" * 400_000)
+    expected = root.http("GET", "/v1/kv/k/?recurse").ok().body
+
+    def read(number):  # the agent would merge identical requests
+        path = f"/v1/kv/k/?recurse&stale&wait={number + 1}s"
+        return agent.http("GET", path).ok().body == expected
+
+    with ThreadPoolExecutor(30) as pool:
+        reads = [pool.submit(read, number) for number in range(30)]
+        while not all(future.done() for future in reads):
+            agent.put("/v1/kv/small", "1")
+    check(all(future.result() for future in reads), "a response differs")
 
 
 @test("each token gets only its own records of a large result")
