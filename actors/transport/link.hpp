@@ -42,7 +42,7 @@ struct link_limits {
   /// The longest pause after a peer was too busy for the handshake. With 0, a
   /// failed handshake is retried as soon as any other failure.
   span busy_retry_max{};
-  /// An idle connection sends a ping this often,
+  /// A connection in use sends a ping after this time without output,
   span ping_interval = std::chrono::milliseconds(500);
   /// and one from which nothing arrives for this long is lost.
   span silence_max = std::chrono::seconds(3);

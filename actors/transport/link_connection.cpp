@@ -295,6 +295,8 @@ status connection::on_whole_frame(const frame_header& header,
     on_ping(header.target);
     return {};
   }
+  message_heard_ = heard_;
+  heard_rest_ = false;
   // Requests come from the side that connected, answers from the other.
   if (is_answer != dialled_)
     return fail(

@@ -267,6 +267,10 @@ private:
   void set_options();
   void set_tcp_timeout(span round_trip);
   span silence_max() const;
+  bool is_resting() const { return sent_rest_ && heard_rest_; }
+  void end_rest();
+  void keep_alive();
+  span ping_pause(span now) const;
   bool needs_new_handshake() const;
   bool has_outlived_ca(span now);
   void retire(span now);
@@ -321,6 +325,8 @@ private:
   bool is_verified_ = false;    // the handshake checked certificates
   bool must_reconnect_ = false; // on the server's request
   bool peer_takes_parts_ = false;
+  bool sent_rest_ = false;  // as our latest frame
+  bool heard_rest_ = false; // as the peer's
   bool greeted_ = false;
   bool closed_ = false;
   peer_kind kind_ = peer_kind::unknown; // by its certificate
@@ -354,6 +360,7 @@ private:
   span heard_{};
   span input_delay_{}; // how long the last input waited for its turn
   span sent_{};
+  span message_heard_{}; // when the last frame other than a ping arrived
   span born_{};
   std::optional<span> first_response_; // time from the dial to the first input
   std::optional<span> retired_at_;

@@ -89,6 +89,7 @@ enum class ping_kind : std::uint8_t {
   echo,
   reconnect,   // the server now requires TLS with a client certificate
   takes_parts, // sent before the first request
+  rest,        // no request is pending; see link_lifetime.cpp
 };
 
 struct frame_header {

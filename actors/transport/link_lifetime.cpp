@@ -1,4 +1,8 @@
 // The pings and time limits of a `link` connection.
+//
+// Pings would be most of an idle agent's packets. So a client agent without
+// pending requests sends the ping `rest`, which a server repeats unless it is
+// of an earlier release. Both then send few pings until any other frame.
 
 #include "actors/net/socket_state.hpp"
 #include "actors/transport/link_connection.hpp"
@@ -17,6 +21,28 @@ span connection::silence_max() const {
          (stall_round_trips * round_trip());
 }
 
+span connection::ping_pause(span now) const {
+  if (is_resting()) // the server only responds
+    return dialled_ ? core_->settings.limits.silence_max : span::max();
+  const auto interval = core_->settings.limits.ping_interval;
+  // Ticks come twice per interval, so the longer pause ends with the fourth.
+  return now - message_heard_ > silence_max() ? interval * 7 / 4 : interval;
+}
+
+// The peer has been silent by agreement, so its time limit starts now.
+void connection::end_rest() {
+  if (std::exchange(sent_rest_, false) && std::exchange(heard_rest_, false))
+    heard_ = link_clock();
+}
+
+void connection::keep_alive() {
+  const bool rests =
+      dialled_ ? core_->ports.empty() && pending_.empty() : heard_rest_;
+  sent_rest_ = false; // or this frame would restart the peer's time limit
+  send_ping(rests ? ping_kind::rest : ping_kind::keep_alive);
+  sent_rest_ = rests;
+}
+
 // By default, TCP retransmits for many minutes.
 void connection::set_tcp_timeout(span round_trip) {
   constexpr span lan_timeout = std::chrono::seconds(5);
@@ -28,6 +54,7 @@ void connection::set_tcp_timeout(span round_trip) {
 }
 
 void connection::on_ping(std::uint64_t kind) {
+  heard_rest_ = kind == static_cast<std::uint64_t>(ping_kind::rest);
   if (kind == static_cast<std::uint64_t>(ping_kind::echo_request)) {
     if (*gauge_ < core_->queue_max(by_))
       send_ping(ping_kind::echo);
@@ -38,6 +65,8 @@ void connection::on_ping(std::uint64_t kind) {
     must_reconnect_ = true;
   } else if (kind == static_cast<std::uint64_t>(ping_kind::takes_parts)) {
     peer_takes_parts_ = true;
+  } else if (heard_rest_ && !dialled_) {
+    keep_alive(); // at once, so that it carries TCP's acknowledgement
   }
 }
 
@@ -99,15 +128,16 @@ void connection::check_time(span now) {
   const bool overlaps = replace_at_ || (dialled_ && is_verified_server());
   if (retired_at_ && now - *retired_at_ > (overlaps ? 2 : 1) * silence_max())
     close("the TLS settings changed after the connection was opened");
-  else if (now - heard_ > silence_max() && !has_unread_input(descriptor()))
+  else if (now - heard_ > (is_resting() ? 2 : 1) * silence_max() &&
+           !has_unread_input(descriptor()))
     close("no data received for " +
           std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
           " ms");
   else if (now - born_ >= limits.ping_interval &&
            meter_.begin_echo(now, limits.ping_interval))
     send_ping(ping_kind::echo_request);
-  else if (unsent_ == 0 && now - sent_ >= limits.ping_interval)
-    send_ping(ping_kind::keep_alive);
+  else if (unsent_ == 0 && now - sent_ >= ping_pause(now))
+    keep_alive();
 }
 
 } // namespace praetor::actors::io

@@ -49,6 +49,7 @@ bool connection::appended(std::size_t bytes, std::uint64_t id, asked by) {
   }
   if (id != 0)
     pending_.emplace(id, std::move(by));
+  end_rest();
   unsent_ += bytes;
   write_soon();
   return true;

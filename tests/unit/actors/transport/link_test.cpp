@@ -375,6 +375,39 @@ TEST_CASE("a peer that falls silent is lost, one that pings is not") {
   CHECK(rest->size() > 2 * frame_header_bytes);
 }
 
+TEST_CASE("a connection without messages sends fewer pings") {
+  auto settings = settings_of("two");
+  settings.limits.ping_interval = std::chrono::milliseconds(40);
+  auto two = tests::start_echo(settings);
+  raw_client peer(two->carrier->ports().front());
+  auto hello = encode(link_hello{"dc1", "two", 1, priority::bulk});
+  const auto start = std::chrono::steady_clock::now();
+  peer.send(hello);
+  constexpr int pings = 8; // after the echo request
+  auto size = hello.size() + ((1 + pings) * frame_header_bytes);
+  REQUIRE(peer.receive(size).size() == size);
+  CHECK(std::chrono::steady_clock::now() - start >=
+        pings * settings.limits.ping_interval * 7 / 4);
+}
+
+TEST_CASE("a resting peer gets one ping, and is lost if it stays silent") {
+  auto settings = settings_of("two");
+  settings.limits.ping_interval = std::chrono::milliseconds(20);
+  settings.limits.silence_max = std::chrono::seconds(1);
+  auto two = tests::start_echo(settings);
+  raw_client peer(two->carrier->ports().front());
+  auto hello = encode(link_hello{"dc1", "two", 1, priority::bulk});
+  std::vector<char> ping(frame_header_bytes);
+  put_header(ping, 0, {frame_kind::ping, 0, std::uint64_t(ping_kind::rest)});
+  const std::string rest(ping.begin(), ping.end());
+  peer.send(hello);
+  peer.receive(hello.size() + frame_header_bytes); // the echo request
+  peer.send(rest);
+  auto received = peer.rest();
+  REQUIRE(received);
+  CHECK(received->find(rest) == received->size() - rest.size());
+}
+
 TEST_CASE("our own address is the local actor") {
   world_node one(settings_of("one"));
   auto settings = settings_of("two");
