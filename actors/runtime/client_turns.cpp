@@ -13,6 +13,15 @@ constexpr span contention_hold = std::chrono::seconds(1);
 // less than 100 ms.
 constexpr span costly_message_time = std::chrono::microseconds(100);
 
+// Further turns wait this long for the latest one to run, or they would pile up
+// in the mailboxes of busy actors.
+constexpr span released_work_wait = std::chrono::milliseconds(50);
+
+// A request takes several iterations of the loop, with idle ones in between.
+// A pause after a long turn saves it from waiting for one in each of them.
+constexpr span long_turn_time = std::chrono::milliseconds(5);
+constexpr int pause_fraction = 8;
+
 } // namespace
 
 void client_turns::measure(instant now) {
@@ -38,25 +47,38 @@ void client_turns::run(loop& on, instant now) {
       (turns.behind_since || !turns.posted.empty() ||
        turns.clients->has_backlog() || turns.watchers->has_backlog()))
     return;
+  if (began < paused_until_ ||
+      (!released_work_.expired() && began < yield_until_ + released_work_wait))
+    return;
   auto time = began;
-  // An actor that another thread has just woken runs in the next iteration.
-  // Until then its tasks seem to cost nothing, and would all be released.
   bool has_run = true;
   while (has_run && !queue_.empty() && time < began + turn_part)
     queue_.run_next([&](const std::function<void()>& wake) {
-      auto start = std::exchange(time, on.drain_ahead(time, turn_part, wake));
-      has_run = time > start;
+      auto release = [&] {
+        latest_continuation_.reset();
+        wake();
+        released_work_ = latest_continuation_;
+      };
+      auto start =
+          std::exchange(time, on.drain_ahead(time, turn_part, release));
+      has_run = time > start && released_work_.expired();
       return time - start;
     });
   yield_until_ = time + (time - began);
+  if (time - began >= long_turn_time)
+    paused_until_ = time + ((time - began) / pause_fraction);
 }
 
 std::function<void()> make_continuation(caf::scheduled_actor* self,
                                         std::function<void()> work) {
   auto id = self->new_request_id(caf::message_priority::normal).response_id();
-  pending_reply<bool>(self, id).then([work = std::move(work)](bool) { work(); },
+  auto shared = std::make_shared<const std::function<void()>>(std::move(work));
+  pending_reply<bool>(self, id).then([shared](bool) { (*shared)(); },
                                      [](caf::error&) {});
-  return [actor = caf::weak_actor_ptr(self->ctrl()), id] {
+  return [actor = caf::weak_actor_ptr(self->ctrl()), id,
+          pending = std::weak_ptr(shared)] {
+    if (auto* turns = client_turns::current)
+      turns->note_release(pending);
     if (auto alive = actor.lock())
       alive->enqueue(nullptr, id, caf::make_message(true), nullptr);
   };

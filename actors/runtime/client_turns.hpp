@@ -30,6 +30,10 @@ public:
   std::function<void(client_id, span)> bill_time;
 
   void count_message() { ++messages_; }
+  /// A continuation was sent to its actor. `work` expires once it has run.
+  void note_release(std::weak_ptr<const void> work) {
+    latest_continuation_ = std::move(work);
+  }
   /// Is due in each iteration of the loop.
   void run(loop& on, instant now);
 
@@ -38,7 +42,10 @@ private:
 
   fair_turns<std::function<void()>> queue_;
   instant yield_until_;
-  std::int64_t messages_ = 0; // since `measured_at_`
+  instant paused_until_;
+  std::weak_ptr<const void> latest_continuation_;
+  std::weak_ptr<const void> released_work_; // of the latest turn
+  std::int64_t messages_ = 0;               // since `measured_at_`
   instant measured_at_;
   span cpu_time_{}; // of the thread, at `measured_at_`
   instant costly_until_;

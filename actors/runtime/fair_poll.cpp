@@ -12,6 +12,9 @@ namespace praetor::actors::io {
 namespace {
 
 constexpr span socket_share = turn_part / 4;
+// Each turn of a contended loop may include a message of many milliseconds, so
+// the sockets must get through in few turns.
+constexpr span contended_sockets_time = 2 * turn_max;
 
 } // namespace
 
@@ -90,7 +93,7 @@ void fair_poll::serve() {
 
 void fair_poll::serve_batch() {
   auto time = steady_now();
-  auto end = time + turn_part;
+  auto end = time + (is_contended() ? contended_sockets_time : turn_part);
   write_batch writes;
   wake_batch wakes;
   while (next_ < count_) {

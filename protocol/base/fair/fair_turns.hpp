@@ -35,8 +35,9 @@ public:
     virtual_time_ = turn.key();
     const span duration = run(std::move(own.front()));
     own.pop_front();
-    // Otherwise a stream of new clients would starve those that wait.
-    virtual_time_ += duration / static_cast<span::rep>(tasks_.size());
+    // Otherwise a stream of new clients would starve those that wait. The
+    // extra share is that of a client which has arrived during the task.
+    virtual_time_ += duration / static_cast<span::rep>(tasks_.size() + 1);
     turn.key() += duration;
     if (own.empty())
       tasks_.erase(turn.mapped());

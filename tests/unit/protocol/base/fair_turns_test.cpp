@@ -32,12 +32,12 @@ TEST_CASE_FIXTURE(turns_fixture, "clients get equal time, not equal counts") {
   CHECK(turns.empty());
 }
 
-TEST_CASE_FIXTURE(turns_fixture, "a new client waits for one task of a flood") {
+TEST_CASE_FIXTURE(turns_fixture, "a new client overtakes a flood") {
   push(std::string(100, 'H'));
   run(2);
   push("l");
   run(2);
-  CHECK(order == "HHHl");
+  CHECK(order == "HHlH");
 }
 
 TEST_CASE_FIXTURE(turns_fixture, "new clients do not starve a waiting one") {
