@@ -187,9 +187,11 @@ std::string encode_query(std::string_view text) {
 bool parse_query(std::string_view text, query_pairs& out) {
   bool well_formed = true;
   while (!text.empty()) {
-    auto end = text.find_first_of("&;");
-    auto pair = text.substr(0, end);
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    // `find_first_of` makes a call for each byte.
+    std::string_view pair(text.begin(), std::ranges::find_if(text, [](char c) {
+                            return c == '&' || c == ';';
+                          }));
+    text.remove_prefix(std::min(pair.size() + 1, text.size()));
     if (pair.empty())
       continue;
     if (out.size() >= query_pairs_max)

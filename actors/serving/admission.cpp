@@ -31,6 +31,14 @@ http::rendered_ptr overload_reply(const serving_parts& with) {
   return http::error_reply(429, "the agent is overloaded, try again later");
 }
 
+// Late requests count before any is rejected, so that the first rejection
+// already finds the heaviest client.
+bool is_shed(delay_gate& gate, fair_shedding& late, client_id client,
+             span delay, instant now) {
+  const bool is_spared = delay > queue_delay_target && late.spares(client);
+  return !gate.admit(delay, now) && !is_spared;
+}
+
 // During an election, writes wait for up to rpc_hold_timeout.
 bool knows_leader(const serving_parts& with) {
   return with.readers->source().raft.current_leadership()->leader_known;
@@ -97,8 +105,8 @@ http::rendered_ptr admit_request(const serving_parts& with,
         gates->sockets.is_alert(now) ||
         ++gates->socket_requests % requests_per_delay_sample == 0;
     if (is_measured && may_shed(request, routed) &&
-        !gates->sockets.admit(origin.queue_delay(), now) &&
-        !gates->late_requests.spares(client))
+        is_shed(gates->sockets, gates->late_requests, client,
+                origin.queue_delay(), now))
       return overload_reply(with);
   }
   return apply_rate_limit(with, request, routed, client);
@@ -112,8 +120,8 @@ http::rendered_ptr admit_request(const serving_parts& with,
   if (with.admission && origin.received_at != instant{} &&
       may_shed(request, routed)) {
     auto now = io::steady_now();
-    if (!with.admission->forwarded.admit(now - origin.received_at, now) &&
-        !with.admission->late_requests.spares(client))
+    if (is_shed(with.admission->forwarded, with.admission->late_requests,
+                client, now - origin.received_at, now))
       return overload_reply(with);
   }
   return apply_rate_limit(with, request, routed, client);

@@ -208,15 +208,15 @@ bool json_field::integer(std::string_view name, std::uint64_t& out) {
 const bj::array* json_field::list_or_error(std::string_view go_type) {
   if (!value_.is_array() && !value_.is_null())
     mismatch(value_, go_type);
-  // A decoded check takes a kilobyte, however short its JSON is. No agent can
-  // have saved a service with this many.
-  constexpr std::size_t decoded_checks_max = 65'536;
-  if (auto* list = value_.if_array();
-      list && list->size() > decoded_checks_max && is("Checks"))
-    errors_.end(
-        check_limit(model::limit_on::registered_checks, "Checks", list->size())
-            .failure()
-            .text);
+  // A decoded check or upstream takes up to a kilobyte, however short its JSON
+  // is. No agent can have saved a service with this many.
+  constexpr std::size_t decoded_items_max = 65'536;
+  if (auto* list = value_.if_array(); list && list->size() > decoded_items_max)
+    for (auto [name, limit] :
+         {std::pair{"Checks", &model::limit_on::registered_checks},
+          std::pair{"Upstreams", &model::limit_on::upstreams}})
+      if (is(name))
+        errors_.end(check_limit(*limit, name, list->size()).failure().text);
   return value_.if_array();
 }
 

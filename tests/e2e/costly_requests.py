@@ -371,7 +371,7 @@ def empty_items_in_registrations():
     for count in len(FLOOD), 65_536:
         yield catalog(ANY, Checks=FLOOD[:count])
         yield "PUT", REGISTER, {"Name": "s", "Checks": FLOOD[:count]}, ANY
-    yield catalog(ANY, Service={"Service": "s", "Kind": "connect-proxy",
-                                "Proxy": {"Upstreams": FLOOD}})
+        yield catalog(ANY, Service={"Service": "s", "Kind": "connect-proxy",
+                                    "Proxy": {"Upstreams": FLOOD[:count]}})
     yield txn([{"Check": {}}] * 40_000, ANY)
     yield "PUT", "/v1/acl/token", {"TemplatedPolicies": FLOOD}, ANY

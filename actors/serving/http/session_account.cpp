@@ -32,7 +32,12 @@ std::size_t window_bytes(const http::request& request) {
   constexpr std::size_t target_bytes_max = 32U << 10;
   const bool is_large = request.body.size() > body_bytes_max ||
                         request.target.size() > target_bytes_max;
-  return is_large ? request.body.size() + request.target.size() : 0;
+  if (!is_large)
+    return 0;
+  // Each few bytes of such a body can become a record that must be applied.
+  const std::size_t factor =
+      request.policy().body == http::body_class::json ? 4 : 1;
+  return (factor * request.body.size()) + request.target.size();
 }
 
 // The owner of input that has not become a request yet.
