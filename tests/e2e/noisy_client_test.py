@@ -97,6 +97,11 @@ def flood_routes(way_number, binary, home):
         payload = costly_forms(method, path, records.fill(row.body), token)
         with Flood(way.entry, payload, [True, True, False, False]):
             neighbour.endure(row.request, 0.2)
+    for path in "/v1/kv/?recurse&", "/v1/health/service/guarded?":
+        neighbour.endure_floods(
+            f"views of {path}", lambda number, path=path: http_request(
+                "GET", f"{path}index=1&client={number}&filter=Service.Port!="
+                f"{number}{'&pretty' * (number % 2)}", "", token), 1)
     for path in "/v1/kv/guarded/0", "/v1/kv/?recurse", "/v1/agent/checks":
         neighbour.endure_floods(path, costly_forms("GET", path, "", token), 1)
     neighbour.conclude()

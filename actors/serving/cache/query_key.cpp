@@ -13,6 +13,7 @@ public:
   template <class... Fields>
   static std::string join(const Fields&... fields) {
     query_key_writer writer;
+    writer.key_.reserve(96); // most keys fit
     writer.add_all(fields...);
     return std::move(writer.key_);
   }

@@ -56,7 +56,8 @@ void add_fetch_details(http_session_state& session, const open_request& call,
                        view_query& query) {
   auto& services = *session.services;
   auto rpc = to_remote(services, *session.active().request);
-  rpc.target = std::move(query.request.target);
+  rpc.target = fetch_target(*session.active().request, *services.node_context,
+                            query.mode);
   rpc.shows_wan_addresses = !query.datacenter.empty() &&
                             services.node_context->translate_wan_addresses;
   // A view outlives this request, and serves clients with other headers.

@@ -1,5 +1,6 @@
 #include "actors/serving/views/view_content.hpp"
 
+#include "actors/serving/cache/unsent_answers.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/json/base64.hpp"
 #include "http/options.hpp"
@@ -28,6 +29,24 @@ std::shared_ptr<http::rendered> response_head(const remote_reply& reply) {
   return response;
 }
 
+// Records that do not fit into the pool still wait to be rendered, so those
+// that a large patch has added count as a response. A third of their weight
+// leaves room for other responses while the pool is full.
+http::rendered_ptr with_record_charge(const http::rendered_ptr& response,
+                                      const model::record_set* base) {
+  std::size_t bytes = 0;
+  if (response->records.use_count() == 1)
+    response->records->each_change_since(base, [&](auto&, const auto& added) {
+      bytes += added.use_count() == 1 ? added->weight / 3 : 0;
+    });
+  if (!client_memory().admits(memory_use::response, {}, bytes))
+    return http::error_reply(503, client_memory_text);
+  auto owner = std::make_shared<std::pair<http::rendered_ptr, memory_charge>>(
+      response, memory_charge(client_memory(), memory_use::response));
+  owner->second.update({{}, bytes});
+  return {owner, response.get()};
+}
+
 // Returns null for a patch that does not fit.
 http::rendered_ptr patched_response(const remote_reply& reply,
                                     const view_snapshot& previous,
@@ -41,7 +60,9 @@ http::rendered_ptr patched_response(const remote_reply& reply,
   auto response = response_head(reply);
   response->content_type = "application/json";
   response->records = *std::move(records);
-  return response;
+  if (reply.body.size() < large_answer_bytes)
+    return response;
+  return with_record_charge(response, previous.records().get());
 }
 
 // Returns null for a delta that does not fit.

@@ -50,7 +50,7 @@ std::string view_target(const http::request& request, view_mode mode) {
 // Lengths keep the parts apart, whatever bytes the client puts into them.
 std::string view_key(std::initializer_list<std::string_view> parts) {
   std::string key;
-  key.reserve(160);
+  key.reserve(192);
   for (auto part : parts)
     append_all(key, decimal_digits(part.size()), ":", part);
   return key;
@@ -82,13 +82,11 @@ std::optional<std::string> remote_action_key(const http::request& request,
 // What selects a view besides its path, its query and its token.
 std::string options_key(const http::request& request,
                         const http::read_options& options, view_mode mode) {
-  auto key =
-      view_key({std::to_string(static_cast<int>(options.level)),
-                std::to_string(options.max_stale.count()),
-                options.cached ? "cached" : "",
-                request.has_query("leader") || request.has_query("max_stale")
-                    ? "explicit"
-                    : ""});
+  const bool is_explicit =
+      request.has_query("leader") || request.has_query("max_stale");
+  std::string key{static_cast<char>(options.level), options.cached ? 'c' : '-',
+                  is_explicit ? 'e' : '-'};
+  append_all(key, decimal_digits(options.max_stale.count()), ";");
   if (mode == view_mode::shared)
     key += view_key(
         {request.query_value("client"), request.query_value("seen-default")});
@@ -102,7 +100,6 @@ view_query authorization_query(const http::request& request,
   view_query query;
   query.mode = view_mode::polled;
   query.limits = {.stale_if_error = span::max(), .must_revalidate = true};
-  query.request.target = view_target(request, query.mode);
   query.key = view_key(
       {request.path, request.has_query("pretty") ? "pretty" : "", token,
        connection.target, connection.source_namespace, connection.source});
@@ -120,6 +117,15 @@ std::optional<http::read_options> view_options(const http::request& request,
 }
 
 } // namespace
+
+std::string fetch_target(const http::request& request,
+                         const http::node_context& node, view_mode mode) {
+  auto target = view_target(request, mode);
+  if (http::uses_discovery_max_stale(request, node))
+    target +=
+        "max_stale=" + std::to_string(node.discovery_max_stale.count()) + "ns&";
+  return target;
+}
 
 bool verifies_token(const http::request& request) {
   return request.policy().cache != http::cache_rule::polled &&
@@ -156,15 +162,11 @@ std::optional<view_query> view_query_of(const http::request& request,
   query.wait_text = request.query_value("wait");
   if (auto* remote = std::get_if<http::forward_action>(&action))
     query.datacenter = remote->datacenter;
-  query.request.target = view_target(request, *mode);
-  if (http::uses_discovery_max_stale(request, node))
-    query.request.target +=
-        "max_stale=" + std::to_string(node.discovery_max_stale.count()) + "ns&";
   auto parsed = query.datacenter.empty()
                     ? action_key(action)
                     : remote_action_key(request, node, query.datacenter);
   if (!parsed)
-    parsed = view_key({query.request.target, request.body});
+    parsed = view_key({fetch_target(request, node, *mode), request.body});
   query.key =
       view_key({request.path, *parsed, options_key(request, *options, *mode),
                 query.datacenter, token, request.method_text});

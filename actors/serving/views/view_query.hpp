@@ -27,8 +27,7 @@ struct view_query {
   std::string wait_text;   // as the client wrote it
   std::string datacenter;  // empty: the local one
   bool is_for_dns = false; // the body is also stored as records
-  /// The target has neither index nor wait, and ends with '?' or '&'. The other
-  /// fields are filled in only after a cache miss.
+  /// Filled in only after a cache miss; see `fetch_target`.
   remote_request request;
   client_id client{}; // set only after a cache miss
   /// Identifies an anonymous client together with the path that it reads.
@@ -42,6 +41,10 @@ std::optional<view_query> view_query_of(const http::request& request,
                                         const http::node_context& node,
                                         const std::string& token,
                                         bool is_from_proxy);
+
+/// Has neither index nor wait, and ends with '?' or '&'.
+std::string fetch_target(const http::request& request,
+                         const http::node_context& node, view_mode mode);
 
 /// False if the endpoint may succeed with a token that does not exist, so that
 /// its views must be charged to an address.

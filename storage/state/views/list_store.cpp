@@ -96,12 +96,13 @@ list_result list_store::read_source(const state& from,
   if (source.version == version)
     return {.list = source.list};
   auto next = *source.list;
-  auto outcome = update_source(next, source.checked, from, query,
-                               {request.is_quick, bytes_max_});
+  auto outcome = update_source(next, source.was_migrating ? 0 : source.checked,
+                               from, query, {request.is_quick, bytes_max_});
   if (outcome == list_outcome::takes_long)
     return {outcome};
   source.checked = newest_index(from);
   source.version = version;
+  source.was_migrating = from.migration != nullptr;
   if (outcome == list_outcome::current)
     list_selection::advance(source.list, std::move(next), source.checked);
   else

@@ -47,8 +47,9 @@ public:
 private:
   struct entry {
     std::shared_ptr<const stored_list> list; // null: it is unlistable
-    modify_index checked = 0;         // the state in which it was current
-    modify_index version = 0;         // of a source: see `version_of`
+    modify_index checked = 0;   // the state in which it was current
+    modify_index version = 0;   // of a source: see `version_of`
+    bool was_migrating = false; // of a source; the journal lacks the copies
     model::list_identity source = {}; // of a selection
     std::size_t hidden = 0;           // of a selection
     instant used_at = {};
