@@ -56,7 +56,7 @@ void connection::charge_backlog() {
       if (auto self = weak.lock(); self && self->backlog_)
         self->reject(fail(errc::unavailable,
                           "the responses that the peer has not read exceed "
-                          "limits.client_memory_mb"));
+                          "the limit (limits.client_memory_mb)"));
     });
   backlog_->update({.client = client_at(peer_, "link"),
                     .bytes = unsent_,

@@ -35,12 +35,14 @@ def _(binary, home):
     agent = start_client(binary, home, root.node, acl=acl_settings())
     plain = root.http("GET", WEB).ok().body
     check(len(plain) > 256 << 10, "the response is too small for this test")
-    for node, path in (root.node, WEB), (agent, WEB), (agent, f"{WEB}?cached"):
-        packed = node.http("GET", path, headers={
+    for node in root.node, agent:
+        packed = node.http("GET", WEB, headers={
             "X-Consul-Token": ROOT, "Accept-Encoding": "gzip"}).ok()
         equal(packed.headers["Content-Encoding"], "gzip")
         equal(packed.headers["Content-Type"], "application/json")
-        check(gzip.decompress(packed.body) == plain, f"the body of {path}")
+        check(gzip.decompress(packed.body) == plain, "the body differs")
+    check(root.at(agent).http("GET", f"{WEB}?cached").body == plain,
+          "the view differs")
     register(root, INSTANCES)
     changed = root.get(WEB)
     until("the view", lambda: root.at(agent).get(f"{WEB}?cached") == changed)

@@ -17,8 +17,9 @@ void prefer_records(http::read_action& read) {
   read.takes_records = read.form == http::read_form::plain && !read.raw &&
                        !read.cache_key.empty() &&
                        storage::is_listable(read.query);
+  // The list of watchers shows the key up to this position.
   if (read.takes_records)
-    read.cache_key.insert(0, "records ");
+    read.cache_key.insert(read.cache_key.find('?') + 1, "records ");
 }
 
 record_reader::record_reader(const clock& time, std::size_t bytes_max)
