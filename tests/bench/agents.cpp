@@ -201,11 +201,12 @@ private:
     auto& check = command.checks.front();
     check.id = check.service_id = "big";
     check.output = std::string(120, 'x') + std::to_string(number_);
-    command.service = {.id = "big",
-                       .name = "big",
-                       .tags = {"http", "prod", std::string(80, 't')},
-                       .meta = {{{"allocation", std::to_string(number_)}}},
-                       .port = 8080};
+    command.service = {
+        .id = "big",
+        .name = "big",
+        .tags = {"http", "prod", std::string(80, 't')},
+        .meta = {{{"allocation", deploy_lag::stamp(steady_now())}}},
+        .port = 8080};
     propose(i, command);
   }
 
@@ -234,11 +235,12 @@ private:
   // Replaces each instance once, 100 per second. The times are those by which
   // the agents' views are behind.
   void deploy() {
+    lag_.records = 0;
     auto due = steady_now();
     for (std::size_t i = 0; i < count_; turn(1))
       for (; i < count_ && due <= steady_now(); due += 10ms)
         replace_instance(i++);
-    while (under_way_ > count_ || !lag_.are_all_current())
+    while (under_way_ > count_ || lag_.records < count_ * count_)
       turn(5);
   }
 
@@ -332,9 +334,6 @@ private:
                answer->get_as<remote_reply>(0));
     else if (!is_following_)
       took_.push_back(steady_now() - from.asked.at(head->id));
-    else if (answer->match_elements<model::outcome>())
-      lag_.on_write(answer->get_as<model::outcome>(0).index,
-                    from.asked.at(head->id));
     from.asked.erase(head->id);
     --under_way_;
   }

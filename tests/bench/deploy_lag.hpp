@@ -25,37 +25,41 @@ public:
                     {actors::view_protocol::records_header, held.position}}};
   }
 
-  void on_write(modify_index index, instant sent_at) {
-    writes_[index] = sent_at;
+  /// Text for a record, by which `on_patch` knows when it was written.
+  static std::string stamp(instant now) {
+    return std::string(marker) +
+           std::to_string(now.time_since_epoch().count()) + ';';
   }
 
   /// Returns the age of the oldest write that the agent lacked.
   span on_patch(std::size_t agent, const actors::remote_reply& reply,
                 instant now) {
     auto& held = views_.at(agent);
-    auto missed = writes_.upper_bound(held.index);
     byte_reader head(reply.body);
     head.varint(); // the query
     held.position = std::to_string(head.varint()) + '/';
     held.position += std::to_string(head.varint());
     held.index = reply.source.index;
-    return missed == writes_.end() ? span{} : now - missed->second;
+    auto oldest = now;
+    for (auto at = reply.body.find(marker); at != std::string::npos;
+         at = reply.body.find(marker, at + 1), ++records)
+      oldest =
+          std::min(oldest, instant(span(std::strtoll(
+                               &reply.body[at + marker.size()], nullptr, 10))));
+    return now - oldest;
   }
 
-  bool are_all_current() const {
-    return std::ranges::all_of(views_, [&](const view& held) {
-      return writes_.upper_bound(held.index) == writes_.end();
-    });
-  }
+  std::size_t records = 0; // in all patches
 
 private:
+  static constexpr std::string_view marker = "@written=";
+
   struct view {
     modify_index index = 0;
     std::string position = "0/0";
   };
 
   std::vector<view> views_{1};
-  std::map<modify_index, instant> writes_;
 };
 
 } // namespace praetor::bench
