@@ -12,9 +12,9 @@ namespace praetor::actors {
 namespace {
 
 // Those that the routes read, and what names the trace.
-constexpr const char* forwarded_headers[] = {"Accept", "Cache-Control",
-                                             "Last-Event-ID", trace_header,
-                                             http::transfer_header};
+constexpr std::string_view forwarded_headers[] = {"Accept", "Cache-Control",
+                                                  "Last-Event-ID", trace_header,
+                                                  http::transfer_header};
 constexpr const char* token_header = "X-Consul-Token";
 
 } // namespace
@@ -43,9 +43,9 @@ remote_request to_remote(const http_services& services,
   made.policy = &asked.policy();
   constexpr std::size_t usual_headers = 4;
   made.headers.reserve(usual_headers);
-  for (auto* name : forwarded_headers)
+  for (auto name : forwarded_headers)
     if (auto* value = asked.find_header(name))
-      made.headers.push_back({name, std::string(*value)});
+      made.headers.push_back({std::string(name), std::string(*value)});
   if (auto token = token_for(services, asked); !token.empty())
     made.headers.push_back({token_header, std::move(token)});
   made.headers.push_back({takes_parts_header, "1"});
@@ -68,6 +68,9 @@ http::rendered_ptr from_remote(const remote_reply& given,
   what->status = given.status;
   what->content_type = given.content_type;
   what->headers = given.headers;
+  what->body = given.queued_body; // of a reply that several clients share
+  if (what->body)
+    return what;
   if (given.body.empty() && given.content_type.empty())
     return what;
   auto body = given.body;

@@ -170,6 +170,8 @@ bool is_subscription(const remote_request& request) {
 std::optional<std::string> query_parameter(const remote_request& request,
                                            std::string_view wanted) {
   std::string_view target = request.target;
+  if (target.find(wanted) == target.npos && target.find('%') == target.npos)
+    return std::nullopt;
   http::query_pairs parameters;
   if (auto mark = target.find('?'); mark != std::string_view::npos)
     http::parse_query(target.substr(mark + 1), parameters);
@@ -221,6 +223,11 @@ void send_call(server_client_ptr self, read_batch::group group) {
       self->state.rate.observe(rpc->request, reply.status);
     self->state.floor.observe(min_index_of(rpc->request).value_or(0),
                               take_state_index(reply));
+    // Saves each HTTP session a copy. A large body is charged to each of them.
+    constexpr std::size_t shared_body_bytes_max = 32U << 10;
+    if (rpc->clients.size() > 1 && reply.status == 200 && !reply.body.empty() &&
+        reply.body.size() <= shared_body_bytes_max)
+      reply.queued_body = std::make_shared<const std::string>(reply.body);
     auto shared_reply = caf::make_message(std::move(reply));
     for (auto& client : rpc->clients)
       client.deliver(shared_reply);
