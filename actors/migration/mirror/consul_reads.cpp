@@ -81,7 +81,14 @@ status accept_nodes(mirror_state& state, const consul_response& response) {
   for (const auto& node : *nodes)
     if (!node.id.empty() && !is_copy_from(model::mirror_side::praetor, node))
       state.consul_node_ids[model::fold(node.id)] = model::fold(node.name);
-  return accept_versions(state, state.node_list, response);
+  if (auto ok = accept_versions(state, state.node_list, response); !ok)
+    return ok;
+  // A node that was copied and deregistered between two lists is in neither.
+  for (const auto& [name, tracked] : state.nodes)
+    if (tracked.base && !tracked.due &&
+        !state.node_list.versions.contains(name))
+      queue_node(state, name);
+  return {};
 }
 
 status accept_services(mirror_state& state, const consul_response& response) {
