@@ -418,10 +418,14 @@ private:
   static size_t on_body(char* bytes, size_t, size_t size, void* run) {
     auto* self = static_cast<http_run*>(run);
     self->body_.append({bytes, size});
-    if (self->matcher_)
-      self->report_buffered(self->header_bytes_ +
-                            self->matcher_->append({bytes, size}));
-    return size;
+    if (!self->matcher_ ||
+        self->report_buffered(self->header_bytes_ +
+                              self->matcher_->append({bytes, size})))
+      return size;
+    // The cancellation comes in a later turn of the loop. Until then, every
+    // probe with a readable socket could collect a whole body.
+    self->matcher_.reset();
+    return 0;
   }
 
   // Notes where to: errors name the address.

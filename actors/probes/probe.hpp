@@ -26,8 +26,11 @@ using probe_callback = std::function<void(health::probe_result)>;
 
 /// Learns what a probe costs. It must not cancel the probe.
 struct probe_observer {
-  /// The memory for the target's response has grown.
-  std::function<void(std::size_t bytes)> on_buffering = [](std::size_t) {};
+  /// The memory for the target's response has grown. Returning false refuses
+  /// the memory, and the probe then reports no result.
+  std::function<bool(std::size_t bytes)> on_buffering = [](std::size_t) {
+    return true;
+  };
   std::function<void(span)> on_work = [](span) {};
 };
 
@@ -69,9 +72,12 @@ protected:
   span timeout() const { return timeout_; }
   bool is_over() const { return is_over_; }
 
-  void report_buffered(std::size_t bytes) const {
-    if (!is_over_)
-      observer.on_buffering(bytes);
+  /// Returns false if the observer refuses the memory.
+  bool report_buffered(std::size_t bytes) {
+    if (is_over_ || observer.on_buffering(bytes))
+      return true;
+    done_ = nullptr;
+    return false;
   }
 
   /// Ends with a result. What comes after it is ignored.

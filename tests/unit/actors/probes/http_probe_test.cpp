@@ -397,6 +397,26 @@ TEST_CASE("a destroyed HTTP probe says nothing, at whatever stage") {
   }
 }
 
+TEST_CASE("a probe that is refused memory stops reading and has no result") {
+  world one;
+  one.web.reply = [](const std::string&) {
+    return response("200 OK", std::string(200'000, 'a'));
+  };
+  io::http_probe_options options{one.web.url("/")};
+  options.expected.body = "ready";
+  int refusals = 0;
+  auto running = one.prober->start(options, one.loop.keep());
+  running.observe({[&](std::size_t bytes) {
+    refusals += bytes > 20'000 ? 1 : 0;
+    return refusals == 0;
+  }});
+  one.loop.run_until([&] { return refusals > 0; });
+  for (int i = 0; i < 50; ++i)
+    uv_run(one.loop.get(), UV_RUN_NOWAIT);
+  CHECK(refusals == 1);
+  CHECK_FALSE(one.loop.has_result());
+}
+
 TEST_CASE("a callback may destroy the probe and the prober") {
   world one;
   bool called = false;
