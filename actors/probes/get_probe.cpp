@@ -49,8 +49,9 @@ protected:
   }
 
   void on_bytes(std::string_view bytes) override {
-    if (!answer_.has_head())
-      report_buffered(head_bytes_ += 2 * bytes.size());
+    if (!answer_.has_head() &&
+        !report_buffered(head_bytes_ += 2 * bytes.size()))
+      return;
     answer_.on_bytes(bytes);
     proceed();
   }

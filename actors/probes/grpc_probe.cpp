@@ -125,7 +125,8 @@ private:
   // Trailers come here as well.
   static size_t on_header(char* bytes, size_t, size_t size, void* run) {
     auto* self = static_cast<grpc_run*>(run);
-    self->report_buffered(self->count_header(size));
+    if (!self->report_buffered(self->count_header(size)))
+      return 0;
     std::string_view line(bytes, size);
     while (line.ends_with('\n') || line.ends_with('\r'))
       line.remove_suffix(1);
