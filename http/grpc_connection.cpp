@@ -270,6 +270,9 @@ std::string grpc_connection::take_output() {
     auto size = nghttp2_session_mem_send(session_.get(), &part);
     if (size <= 0)
       return out;
+    constexpr ssize_t full_frame_bytes = 16384; // more frames usually follow
+    if (out.empty() && size >= full_frame_bytes)
+      out.reserve(3 * full_frame_bytes);
     out.append(reinterpret_cast<const char*>(part),
                static_cast<std::size_t>(size));
   }

@@ -118,7 +118,8 @@ void conversation::forget_outdated() {
     if (outdated > 0 && is_settled(what))
       at(what).refusal.clear();
   }
-  if (is_settled(kind::listener) && is_settled(kind::route))
+  if (index_bytes(leaving_) > 0 && is_settled(kind::listener) &&
+      is_settled(kind::route))
     leaving_ = {};
 }
 
@@ -187,7 +188,9 @@ void conversation::offer(std::shared_ptr<const resource_set> now) {
   for (auto what : all_kinds) {
     auto i = index_of(what);
     if (offered_ && !refers_to_others(what))
-      leaving_[i].insert((*offered_)[i].begin(), (*offered_)[i].end());
+      for (auto& entry : (*offered_)[i])
+        if (!(*now)[i].contains(entry.first))
+          leaving_[i].insert(entry);
     std::erase_if(leaving_[i],
                   [&](auto& one) { return (*now)[i].count(one.first) > 0; });
   }
@@ -222,6 +225,16 @@ std::map<std::string, const resource*> conversation::wanted(kind what) const {
 // What the client has to hear to have what it wants, if anything.
 std::optional<response> conversation::compare(kind what) const {
   auto& it = at(what);
+  // Most kinds are unchanged, which shows without building any list.
+  if (it.is_answered && it.owed.empty() && it.rejected.empty() &&
+      leaving_[index_of(what)].empty() &&
+      std::ranges::equal(
+          it.has, (*offered_)[index_of(what)], [&](auto& held, auto& offered) {
+            return held.second == offered.second.version &&
+                   held.first == offered.first &&
+                   (it.wants_all || it.names.contains(held.first));
+          }))
+    return {};
   auto all = wanted(what);
   response out;
   out.what = what;

@@ -127,35 +127,63 @@ status read_field(const numbers& at, const protobuf::field& one, request& out) {
   return {};
 }
 
+std::string response_buffer(const response& given) {
+  constexpr std::size_t wrapping_bytes = 160;
+  std::size_t size = wrapping_bytes;
+  for (auto& [name, one] : given.changed)
+    size += wrapping_bytes + name.size() + one->bytes->size();
+  std::string buffer;
+  buffer.reserve(size);
+  return buffer;
+}
+
+// Everything in front of the resource's bytes in a field of the type Any.
+message resource_head(int field, std::string_view type,
+                      const resource& content) {
+  auto any = protobuf::any_head(type, content.bytes->size());
+  return message()
+      .field_head(field, any.bytes().size() + content.bytes->size())
+      .merge(any);
+}
+
 std::string write_world(const response& given) {
-  message out;
+  namespace fields = envoy::discovery_response;
+  auto out = response_buffer(given);
   // The version of a set is the newest thing in it, which has this number.
-  out.string(envoy::discovery_response::version_info, given.nonce);
+  out += message().string(fields::version_info, given.nonce).bytes();
   auto type = type_of(given.what);
   for (auto& [name, one] : given.changed)
-    out.embed(envoy::discovery_response::resources,
-              protobuf::pack_any(type, *one->bytes));
-  return out.string(envoy::discovery_response::type_url, type)
-      .string(envoy::discovery_response::nonce, given.nonce)
-      .bytes();
+    out.append(resource_head(fields::resources, type, *one).bytes())
+        .append(*one->bytes);
+  out += message()
+             .string(fields::type_url, type)
+             .string(fields::nonce, given.nonce)
+             .bytes();
+  return out;
 }
 
 std::string write_delta(const response& given) {
-  message out;
+  namespace fields = envoy::delta_discovery_response;
+  auto out = response_buffer(given);
   auto type = type_of(given.what);
-  for (auto& [name, one] : given.changed)
-    out.embed(envoy::delta_discovery_response::resources,
-              message()
-                  .string(envoy::resource::version, one->version)
-                  .embed(envoy::resource::resource,
-                         protobuf::pack_any(type, *one->bytes))
-                  .string(envoy::resource::name, name));
-  out.string(envoy::delta_discovery_response::type_url, type)
-      .string(envoy::delta_discovery_response::nonce, given.nonce);
+  for (auto& [name, one] : given.changed) {
+    auto head = message()
+                    .string(envoy::resource::version, one->version)
+                    .merge(resource_head(envoy::resource::resource, type, *one))
+                    .bytes();
+    auto tail = message().string(envoy::resource::name, name).bytes();
+    out += message()
+               .field_head(fields::resources,
+                           head.size() + one->bytes->size() + tail.size())
+               .bytes();
+    out.append(head).append(*one->bytes).append(tail);
+  }
+  message rest;
+  rest.string(fields::type_url, type).string(fields::nonce, given.nonce);
   for (auto& name : given.removed)
-    out.explicit_string(envoy::delta_discovery_response::removed_resources,
-                        name);
-  return out.bytes();
+    rest.explicit_string(fields::removed_resources, name);
+  out += rest.bytes();
+  return out;
 }
 
 } // namespace

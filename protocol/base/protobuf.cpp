@@ -91,12 +91,24 @@ message& message::merge(const message& other) {
   return *this;
 }
 
+message& message::field_head(int field, std::size_t size) {
+  begin_field(field, wire_type::length_delimited).varint(size);
+  return *this;
+}
+
+constexpr int any_type_field = 1;
+constexpr int any_value_field = 2;
+
 message pack_any(std::string_view type_url, std::string_view encoded) {
-  constexpr int type_url_field = 1;
-  constexpr int value_field = 2;
   return message()
-      .string(type_url_field, type_url)
-      .explicit_string(value_field, encoded);
+      .string(any_type_field, type_url)
+      .explicit_string(any_value_field, encoded);
+}
+
+message any_head(std::string_view type_url, std::size_t size) {
+  return message()
+      .string(any_type_field, type_url)
+      .field_head(any_value_field, size);
 }
 
 std::optional<field> reader::next() {

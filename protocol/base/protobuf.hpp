@@ -63,6 +63,10 @@ public:
   /// Writes a google.protobuf.Any.
   message& any(int field, std::string_view type_url, const message& value);
 
+  /// Writes only the tag and the length of a string or a submessage. This lets
+  /// the caller copy a large value once, instead of once for each level.
+  message& field_head(int field, std::size_t size);
+
   /// Appends the fields of another message of the same type.
   message& merge(const message& other);
 
@@ -77,6 +81,9 @@ private:
 
 /// Returns a google.protobuf.Any that contains an encoded message.
 message pack_any(std::string_view type_url, std::string_view encoded);
+
+/// The same without the message, which must follow.
+message any_head(std::string_view type_url, std::size_t size);
 
 struct field {
   int number = 0;
