@@ -3,6 +3,7 @@
 #include "actors/net/charged_socket.hpp"
 #include "actors/runtime/caf/tell.hpp"
 #include "actors/runtime/turn.hpp"
+#include "actors/runtime/write_batch.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
 
 #include <array>
@@ -154,7 +155,7 @@ struct return_path {
 };
 
 // The replies to one batch of queries leave by one system call.
-class reply_batch {
+class reply_batch final : public write_batch::writer {
 public:
   explicit reply_batch(int socket) : socket_(socket) {}
 
@@ -178,9 +179,12 @@ public:
     head.msg_control = one.control;
     head.msg_controllen = sizeof one.control;
     by.asked.write(head);
-    if (++count_ == datagrams_at_once || !is_held_)
+    if (++count_ == datagrams_at_once || (!is_held_ && !write_batch::is_open()))
       flush();
+    else if (count_ == 1 && !is_held_) // this object outlives the loop
+      write_batch::hold({std::shared_ptr<void>(), this});
   }
+  void write_held() override { flush(); }
 
 private:
   struct reply {
