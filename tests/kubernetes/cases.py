@@ -54,6 +54,13 @@ def schema():
                      stdin=manifests.ok().out), "requiredDuringScheduling")
 
 
+@test("the DNS Service keeps servers that have no leader")
+def dns_endpoints():
+    manifests = helm(f"template {chart()}").ok().out.split("\n---\n")
+    [service] = [text for text in manifests if "port: 53," in text]
+    contains(service, "publishNotReadyAddresses: true")
+
+
 @test("a default installation is secure, and replaces its published tokens")
 def installation():
     with namespace("secure"):

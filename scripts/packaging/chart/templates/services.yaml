@@ -22,6 +22,10 @@ spec:
   {{- with $values.clusterIP }}
   clusterIP: {{ quote . }}
   {{- end }}
+  {{- if eq $component "dns" }}
+  # No server is ready without a quorum, but each one still answers DNS.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector: {{- $servers }}
   ports:
     {{- if eq $component "dns" }}
