@@ -1,5 +1,6 @@
 #include "dns/message.hpp"
 
+#include "dns/wire.hpp"
 #include "protocol/base/append.hpp"
 #include "protocol/base/assert.hpp"
 
@@ -10,8 +11,6 @@ namespace praetor::dns {
 namespace {
 
 constexpr unsigned flag_response = 0x8000;
-constexpr unsigned flag_authoritative = 0x0400;
-constexpr unsigned flag_truncated = 0x0200;
 constexpr unsigned flag_recursion_desired = 0x0100;
 constexpr unsigned flag_recursion_available = 0x0080;
 constexpr unsigned flag_checking_disabled = 0x0010;
@@ -23,25 +22,14 @@ constexpr unsigned query_answers_max = 1;
 constexpr unsigned query_authority_max = 1;
 constexpr unsigned query_additional_max = 2;
 
-/// Records of one recursor's reply that are looked at.
-constexpr unsigned upstream_records_max = 64;
-
 constexpr unsigned option_client_subnet = 8;
 constexpr std::size_t option_header_size = 4;
 constexpr std::size_t subnet_header_size = 4;
 /// Name, type, class, TTL and length of an OPT record.
 constexpr std::size_t opt_header_size = 11;
-/// Type, class, TTL and length behind the name of a record.
-constexpr std::size_t record_header_size = 10;
 
 /// Room for the names of a usual reply.
 constexpr std::size_t arena_bytes_typical = 503;
-
-unsigned u16_at(std::string_view bytes, std::size_t i) {
-  PRAETOR_ASSERT(i + 2 <= bytes.size());
-  return static_cast<unsigned>(static_cast<unsigned char>(bytes[i])) << 8 |
-         static_cast<unsigned char>(bytes[i + 1]);
-}
 
 /// The lowest sixteen bits in the order of the network, as a piece.
 class u16 {
@@ -61,31 +49,6 @@ void put_u16(std::string& out, unsigned x) {
 void put_u32(std::string& out, std::uint32_t x) {
   put_u16(out, x >> 16);
   put_u16(out, x & 0xFFFF);
-}
-
-/// One record as it stands in a packet.
-struct raw_record {
-  wire_name owner;
-  std::uint16_t type = 0;
-  std::uint16_t dns_class = 0;
-  std::uint32_t ttl = 0;
-  std::size_t data = 0;
-  std::size_t data_size = 0;
-};
-
-bool read_record(std::string_view packet, std::size_t& at, raw_record& out) {
-  if (!read_name(packet, at, out.owner) ||
-      packet.size() - at < record_header_size)
-    return false;
-  out.type = static_cast<std::uint16_t>(u16_at(packet, at));
-  out.dns_class = static_cast<std::uint16_t>(u16_at(packet, at + 2));
-  out.ttl = u16_at(packet, at + 4) << 16 | u16_at(packet, at + 6);
-  out.data_size = u16_at(packet, at + 8);
-  out.data = at + record_header_size;
-  if (packet.size() - out.data < out.data_size)
-    return false;
-  at = out.data + out.data_size;
-  return true;
 }
 
 std::size_t subnet_bytes(const client_subnet& subnet) {
@@ -305,11 +268,6 @@ private:
   name_writer names_;
 };
 
-bool is_followed(std::uint16_t type) {
-  return type == type::a || type == type::aaaa || type == type::cname ||
-         type == type::txt;
-}
-
 } // namespace
 
 decoded decode_query(std::string_view packet, query_message& query) {
@@ -392,83 +350,6 @@ std::size_t extension_size(const reply& message) {
     return opt_header_size;
   return opt_header_size + option_header_size + subnet_header_size +
          subnet_bytes(*message.extension->subnet);
-}
-
-std::vector<record> decode_answers(std::string_view packet, reply& into) {
-  std::vector<record> records;
-  if (packet.size() < header_size)
-    return records;
-  std::size_t at = header_size;
-  wire_name name;
-  for (unsigned n = u16_at(packet, 4); n > 0; --n) {
-    if (!read_name(packet, at, name) || packet.size() - at < 4)
-      return records;
-    at += 4;
-  }
-  raw_record one;
-  unsigned count = std::min(u16_at(packet, 6), upstream_records_max);
-  for (unsigned n = 0; n < count; ++n) {
-    if (!read_record(packet, at, one))
-      return records;
-    if (!is_followed(one.type))
-      continue;
-    auto data = packet.substr(one.data, one.data_size);
-    record made;
-    made.type = one.type;
-    made.ttl = one.ttl;
-    if (one.type == type::cname) {
-      auto inside = one.data;
-      if (!read_name(packet, inside, name))
-        return records;
-      made.target = into.keep(name.view());
-    } else if (one.type == type::txt) {
-      made.text = into.keep(data);
-    } else {
-      if (data.size() != (one.type == type::a ? 4u : 16u))
-        continue;
-      made.fixed_size = static_cast<std::uint8_t>(data.size());
-      std::copy(data.begin(), data.end(), made.fixed.begin());
-    }
-    made.owner = into.keep(one.owner.view());
-    records.push_back(made);
-  }
-  return records;
-}
-
-srv_response decode_srv_response(std::string_view packet) {
-  constexpr std::size_t port_offset = 4; // after priority and weight
-  std::size_t at = header_size;
-  wire_name name;
-  if (packet.size() < header_size || !read_name(packet, at, name) ||
-      packet.size() - at < 4)
-    return {};
-  at += 4;
-  srv_response response{static_cast<rcode>(u16_at(packet, 2) & 0xF), {}};
-  std::map<std::string, std::string> addresses;
-  for (raw_record record; at < packet.size();) {
-    if (!read_record(packet, at, record))
-      return {};
-    if (record.type == type::srv) {
-      auto name_at = record.data + port_offset + 2;
-      if (name_at >= at || !read_name(packet, name_at, name))
-        return {};
-      auto& target = response.targets.emplace_back();
-      append_text(target.name, name.view());
-      target.port =
-          static_cast<std::uint16_t>(u16_at(packet, record.data + port_offset));
-    } else if ((record.type == type::a && record.data_size == 4) ||
-               (record.type == type::aaaa && record.data_size == 16)) {
-      ip_address address;
-      address.size = record.data_size;
-      std::copy_n(&packet[record.data], address.size, address.bytes.begin());
-      std::string owner;
-      append_text(owner, record.owner.view());
-      addresses[owner] = format_address(address);
-    }
-  }
-  for (auto& target : response.targets)
-    target.address = addresses[target.name];
-  return response;
 }
 
 } // namespace praetor::dns

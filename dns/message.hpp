@@ -157,6 +157,10 @@ std::size_t extension_size(const reply& message);
 /// first byte that makes no sense.
 std::vector<record> decode_answers(std::string_view packet, reply& into);
 
+/// Reads the result and all records of one of our own responses into a reply
+/// that has none yet. Returns false if the packet is malformed.
+bool decode_response(std::string_view packet, reply& into);
+
 struct srv_target {
   std::string name;
   std::uint16_t port = 0;

@@ -90,8 +90,7 @@ rendered_ptr parse_consistency(const request& from, read_options& options) {
       return error_reply(400, "Invalid max_stale value \"" + std::string(text) +
                                   "\"");
     stale = stale || *longest > span{};
-    if (from.policy().has(trait::max_stale))
-      options.max_stale = *longest;
+    options.max_stale = *longest;
   }
   if (stale && consistent)
     return error_reply(

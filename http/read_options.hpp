@@ -59,6 +59,15 @@ struct read_source {
   // These two describe this agent's cache, and are not sent between nodes.
   span age{};
   bool is_cache_only = false; // the response has no X-Consul-Index and the like
+
+  /// Describes a response that no server could confirm for this long.
+  void mark_outdated(span unconfirmed) {
+    cache = cache_use::hit;
+    age = unconfirmed;
+    leader_known = false;
+    last_contact_ms = static_cast<std::uint64_t>(
+        std::chrono::ceil<std::chrono::milliseconds>(unconfirmed).count());
+  }
 };
 
 } // namespace praetor::http

@@ -56,7 +56,7 @@ enum class trait : std::uint8_t {
   /// repair an overloaded cluster, and agents to resolve tokens.
   unlimited,
   peer,          // accepts `?peer`
-  max_stale,     // `?max_stale` and discovery_max_stale limit the age of reads
+  max_stale,     // discovery_max_stale applies
   any_token,     // may succeed with a token that does not exist
   seen_default,  // proxies that block on it send `?seen-default`
   change_feed,   // may block without `?index`

@@ -134,6 +134,24 @@ result<model::rights> access_control::rights_here(const std::string& secret,
   return rights_of(secret, state);
 }
 
+std::optional<token_grant>
+access_control::grant_of(const std::string& secret,
+                         const storage::state& state) {
+  if (!rights_of(secret, state))
+    return token_grant{};
+  const auto* entry = find(secret);
+  if (!entry || !entry->rules)
+    return std::nullopt;
+  // Its decimal form then needs no allocation.
+  constexpr std::uint64_t digest_limit = std::uint64_t{1} << 48U;
+  token_grant grant{digest_limit + (entry->rules->digest % digest_limit)};
+  if (!is_known_here(secret))
+    grant.lifetime = lifetime_of(secret);
+  else if (entry->expires != 0)
+    grant.lifetime = span(entry->expires - wall_now());
+  return grant;
+}
+
 std::string access_control::accessor_of(const std::string& secret,
                                         const storage::state& state) const {
   return identify(secret, state).first;

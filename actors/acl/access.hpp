@@ -79,6 +79,15 @@ inline constexpr std::size_t known_tokens_max = 16'384;
 /// Longer secrets are cached by their hash. A UUID has 36 bytes.
 inline constexpr std::size_t cached_secret_bytes_max = 64;
 
+/// Identifies a version of a token's permissions.
+struct token_grant {
+  static constexpr std::uint64_t revoked = 0;
+  static constexpr std::uint64_t no_acls = 1;
+
+  std::uint64_t rights = revoked;
+  std::optional<span> lifetime = {}; // of a token that expires
+};
+
 /// What happens to requests while nobody can be asked.
 enum class down_policy : std::uint8_t {
   allow,
@@ -129,6 +138,9 @@ public:
   /// The accessor and the user of a token whose permissions are known.
   std::pair<std::string, std::string>
   identify(const std::string& secret, const storage::state& state) const;
+  /// Nothing if the token is not resolved here.
+  std::optional<token_grant> grant_of(const std::string& secret,
+                                      const storage::state& state);
   /// Moves whenever rights may have changed.
   std::uint64_t version(const storage::state& state) const {
     return acl_version(state) + changes_;

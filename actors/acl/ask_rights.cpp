@@ -31,17 +31,26 @@ void ask_rights(caf::scheduled_actor* self, const rights_source& with,
     return then();
   auto target = "/v1/internal/acl/rules?datacenter=" +
                 http::encode_query(access->rules().datacenter);
-  ask_keeper(self, with, {.target = target, .token = token},
+  const bool extends_cache =
+      access->rules().while_down == down_policy::extend_cache;
+  ask_keeper(self, with,
+             {.target = target,
+              .token = token,
+              .saved = extends_cache ? saved_use::always : saved_use::never},
              [access, token,
               then = std::move(then)](const http::api_response& response) {
-               auto lifetime =
-                   parse_duration(response.header_value(lifetime_header));
+               auto saved = response.header_value(saved_answer_header);
+               auto lifetime = parse_duration(
+                   saved.empty() ? response.header_value(lifetime_header)
+                                 : saved);
                access->learn(token,
                              response.is_ok() ? result(response.body)
                                               : response.failure(),
                              response.header_value(accessor_header),
                              lifetime ? std::optional(*lifetime) : std::nullopt,
                              response.header_value(user_header));
+               if (!saved.empty())
+                 access->doubt(token);
                then();
              });
 }

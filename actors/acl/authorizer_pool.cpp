@@ -1,6 +1,7 @@
 #include "actors/acl/authorizer_pool.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_tenants.hpp"
 
@@ -13,6 +14,7 @@ struct parsed_policy {
   std::string text; // as `write_acl_rules` returns it
   model::acl_rules rules;
   status syntax;
+  std::uint64_t digest = fnv1a(text);
 };
 
 namespace {
@@ -107,14 +109,16 @@ authorizer_pool::combine(parsed_policies policies, std::string own_text,
   if (!merged)
     return merged.failure();
   std::vector<model::authorizer> parts;
+  auto digest = fnv1a(own_text) + (allows_by_default ? 1 : 0);
   for (const auto& policy : policies) {
+    digest += policy->digest;
     merge(*merged, policy->rules);
     parts.push_back(policy->authorizer);
   }
   return combined_.add(
       std::move(key),
       {model::authorizer(*std::move(merged), parts, allows_by_default),
-       std::move(policies), std::move(own_text)});
+       std::move(policies), std::move(own_text), digest});
 }
 
 shared_rules_ptr authorizer_pool::compile(storage::token_rules rules,

@@ -22,7 +22,8 @@ using parsed_policies = std::vector<std::shared_ptr<const parsed_policy>>;
 struct shared_rules {
   model::authorizer authorizer;
   parsed_policies policies;
-  std::string own_text; // the remaining rules
+  std::string own_text;     // the remaining rules
+  std::uint64_t digest = 0; // the same on all servers
 
   /// One policy with all rules, for other agents. Comments divide it into
   /// sections, which they can share between tokens.

@@ -109,7 +109,8 @@ void query_config_entries(agent_ptr self) {
              {.target = watch->target("/v1/config/"),
               .token = context.agent_token(),
               .node = state.local.node,
-              .ticket = state.rng.next()},
+              .ticket = state.rng.next(),
+              .saved = saved_use::always},
              std::bind_front(on_config_entries, self));
 }
 

@@ -260,6 +260,11 @@ status check_numbers(const agent_config& config) {
     return bad_input(
         "check_flap_limit cannot be " + std::to_string(checks.flap_limit) +
         ". Must be between 0 and " + std::to_string(health::flap_limit_max));
+  if (const auto& outage = config.outage;
+      !outage.serve_stale &&
+      (outage.save_key_values || outage.save_private_keys))
+    return bad_input("outage.save_key_values and outage.save_private_keys "
+                     "require outage.serve_stale");
   if (checks.status_max_age < span{})
     return bad_input("check_status_max_age cannot be " +
                      format_duration(checks.status_max_age) +

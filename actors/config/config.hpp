@@ -9,6 +9,7 @@
 // that programs and operators rely on the number and nothing else speaks for
 // another one.
 
+#include "actors/config/outage_settings.hpp"
 #include "actors/config/tls_settings.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
@@ -426,6 +427,7 @@ struct agent_config {
   span default_query_time = 5min;       // as Consul: proxies cut idle streams
   span max_query_time = 10min;          // as Consul
   span discovery_max_stale{};           // 0: ask the leader
+  outage_settings outage;
   bool disable_coordinates = false;
   bool disable_remote_exec = true; // programs sent by others are a risk
   bool disable_http_unprintable_char_filter = false;

@@ -147,6 +147,7 @@ constexpr settings_topic settings_topics[] = {
     {"HTTP API and web UI",
      "default_query_ disable_http_ disable_kv_ discovery_ "
      "enable_debug http_ max_query_ ui_ "},
+    {"Outages", "outage. "},
     {"Limits", "limits. session_ "},
     {"Service mesh",
      "config_entries. connect. default_intention_ enable_central_ "},

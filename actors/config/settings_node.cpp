@@ -69,6 +69,20 @@ constexpr setting node_table[] = {
           "Time between scheduled backups."),
     FIXED("snapshot.retain", config.backups.retain,
           "Number of scheduled backups to retain. 0 retains all of them."),
+    FIXED("outage.serve_stale", config.outage.serve_stale,
+          "While no server responds, a client agent answers DNS queries and "
+          "stale reads with the last responses that it has received. It saves "
+          "them in its data directory."),
+    FIXED("outage.save_key_values", config.outage.save_key_values,
+          "Includes responses from the KV store in those that a client agent "
+          "saves in its data directory."),
+    FIXED("outage.save_private_keys", config.outage.save_private_keys,
+          "Includes the private keys of proxies in what a client agent saves "
+          "in its data directory, so that it can configure them after a "
+          "restart without servers."),
+    FIXED("outage.reject_other_cluster", config.outage.reject_other_cluster,
+          "A client agent treats servers of a different cluster as an outage, "
+          "until a backup is restored or the operator confirms the cluster."),
     FIXED("journal.enabled", config.journal.is_kept,
           "Records changes on each server, for the change history "
           "and for earlier versions of keys."),

@@ -113,6 +113,9 @@ remote_question forwarded_query(const dns_responder_state& state,
   constexpr std::size_t backlog_min = 128;
   remote_question query{*question.packet, question.via, rules,
                         std::move(token)};
+  query.client = question.client;
+  if (state.help.freshness)
+    query.saved_age_max = state.help.freshness->saved_age_max();
   if (state.forwards.used() >= backlog_min)
     set_dns_client(query, question.client);
   return query;

@@ -2,7 +2,6 @@
 
 #include "actors/acl/access.hpp"
 #include "actors/base/clock.hpp"
-#include "actors/dns/dns_cache.hpp"
 #include "actors/dns/dns_memory.hpp"
 #include "actors/dns/dns_times.hpp"
 #include "actors/messages/dns_recursors.hpp"
@@ -75,6 +74,15 @@ struct dns_freshness {
   /// Implies `allow_stale`.
   bool use_cache = false;
   span cache_max_age{};
+  bool serves_stale = false; // outage.serve_stale
+
+  /// The oldest data that a client agent answers from; negative: none.
+  span saved_age_max() const {
+    if (!use_cache)
+      return allow_stale && serves_stale ? max_stale : span::min();
+    return cache_max_age > span{} ? std::min(cache_max_age, max_stale)
+                                  : max_stale;
+  }
 };
 
 /// What the responder asks for what this node does not know. Each may be none.
@@ -114,7 +122,6 @@ struct dns_responder_state {
   std::unique_ptr<dns_memory> memory;
   prng chance{1};
   dns_helpers help;
-  dns_cache cache;
   fair_quota recursions{dns_recursions_max};
   fair_quota forwards{dns_forwards_max};
   fair_quota queued{dns_queued_max};

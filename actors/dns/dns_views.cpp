@@ -53,11 +53,9 @@ public:
   bool is_complete() const { return unserved_ == 0 && !was_asked(); }
   /// The first view that a lookup has lacked. Its ticket is not set.
   std::optional<view_query> take_missing() { return std::move(missing_); }
-  /// A view that rarely changes. It shows whether the servers are reachable,
-  /// and whether the token is still valid with the same permissions.
-  std::optional<view_result> token_status() const {
-    return find("/v1/catalog/service/", "consul");
-  }
+  /// Subscribes to a view that rarely changes, so that the agent learns at once
+  /// when the token's permissions do, and discards its saved answers.
+  void watch_token() const { find("/v1/catalog/service/", "consul"); }
 
 private:
   std::optional<view_result> find(std::string_view path,
@@ -67,8 +65,7 @@ private:
     append_all(query.key, path, decimal_digits(name.size()), ":", name, token_);
     if (auto known = fetched_.find(query.key); known != fetched_.end())
       return known->second;
-    if (help.freshness->cache_max_age > span{})
-      query.limits.max_age = help.freshness->cache_max_age;
+    query.limits.max_age = help.freshness->saved_age_max();
     auto hit = help.views->find(query, help.time->now());
     if (hit || missing_)
       return hit;
@@ -97,49 +94,15 @@ private:
   mutable std::optional<view_query> missing_;
 };
 
-// Replies are stored under the token and its permissions. Returns nothing if
-// the token may not read cached data now.
-std::optional<std::string> reply_scope(const std::optional<view_result>& status,
-                                       const std::string& token) {
-  if (!status || status->cache == http::cache_use::none)
-    return std::nullopt;
-  return std::to_string(status->rights) + ':' + token;
-}
-
-bool repeat_last_reply(dns_responder_ptr self, const dns_question& question,
+void forward_dns_query(dns_responder_ptr self, const dns_question& question,
                        const std::string& token) {
   auto& state = self->state;
-  auto scope =
-      reply_scope(cached_catalog(state, token, {}).token_status(), token);
-  auto reply = scope ? state.cache.find(*scope, *question.packet, question.via,
-                                        state.help.time->now(),
-                                        state.help.freshness->cache_max_age)
-                     : std::nullopt;
-  if (reply)
-    relay_response(state, question, *reply);
-  return reply.has_value();
-}
-
-void forward_dns_query(dns_responder_ptr self, const dns_question& question,
-                       const std::string& token,
-                       const std::optional<view_result>& status) {
-  auto& state = self->state;
-  // The search for a server takes longer than resolvers wait.
-  if (status && status->age >= stale_fallback_delay &&
-      repeat_last_reply(self, question, token))
-    return;
-  auto on_packet =
-      [=, scope = reply_scope(status, token)](const remote_packet& reply) {
-        if (scope && !reply.bytes.empty())
-          self->state.cache.keep(*scope, *question.packet, question.via,
-                                 reply.bytes, self->state.help.time->now(),
-                                 question.client,
-                                 self->state.rules->weighted_order);
-        if (!reply.bytes.empty())
-          relay_response(self->state, question, reply.bytes);
-        else if (!repeat_last_reply(self, question, token))
-          send_failure(self->state, question);
-      };
+  auto on_packet = [=](const remote_packet& reply) {
+    if (reply.bytes.empty())
+      send_failure(self->state, question);
+    else
+      relay_response(self->state, question, reply.bytes);
+  };
   auto lease = acquire_forward(state, question);
   if (!lease)
     return on_packet({});
@@ -189,12 +152,12 @@ bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
     question.from->send(std::move(outcome.bytes));
     return true;
   }
-  auto status = catalog.token_status();
+  catalog.watch_token();
   auto missing = catalog.take_missing();
   if (missing && fetched.size() < fetches_per_dns_query_max)
     fetch_dns_view(self, question, token, fetched, *std::move(missing));
   else
-    forward_dns_query(self, question, token, status);
+    forward_dns_query(self, question, token);
   return true;
 }
 

@@ -14,6 +14,7 @@
 #include "protocol/base/time.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -68,6 +69,13 @@ inline constexpr std::size_t remote_requests_max = 65'536;
 /// The header with the address of the client whose request a node forwards.
 inline constexpr const char* client_header = "X-Forwarded-For";
 
+/// When a client agent without servers may respond with a saved answer.
+enum class saved_use : std::uint8_t {
+  if_stale,
+  always,
+  never, // but its response is saved, whatever the route
+};
+
 /// An HTTP client's request, for a server to execute.
 struct remote_request {
   /// Identifies the request in `at::unwatch`; the sender draws it at random.
@@ -84,6 +92,7 @@ struct remote_request {
   instant received_at = {};
   /// Saves a lookup if the sender has routed `target`. It is not transmitted.
   const http::route_policy* policy = nullptr;
+  saved_use saved = saved_use::if_stale; // not transmitted
 };
 
 inline const http::route_policy& policy_of(const remote_request& request) {
@@ -112,7 +121,7 @@ inline bool is_read(const remote_request& request) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_request& x) {
   auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-         local_received_at, local_policy] = x;
+         local_received_at, local_policy, local_saved] = x;
   return f(ticket, node, method, target, headers, body, shows_wan_addresses);
 }
 
@@ -132,6 +141,15 @@ struct remote_reply {
   /// until it is sent. The receiver finds it in `body`.
   std::shared_ptr<const std::string> queued_body = nullptr;
   client_id client{};
+
+  // These two are set by a client agent, and are not transmitted.
+  struct saved_answer {
+    bool has_acls = true;
+    std::optional<span> token_lifetime = {};
+  };
+  std::optional<saved_answer> saved = {}; // then `source` has its age
+  /// If the body is a patch or a delta, this saves the result of applying it.
+  std::function<void(const remote_reply&)> save_result = {};
 };
 
 /// The value of a header that one of our nodes has set, or "".
@@ -145,7 +163,8 @@ inline std::string header_of(const remote_reply& from, std::string_view name) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_reply& x) {
   auto& [failure, status, content_type, headers, body, is_read, source,
-         local_records, local_queued_body, local_client] = x;
+         local_records, local_queued_body, local_client, local_saved,
+         local_save_result] = x;
   return f(failure, status, content_type, headers, body, is_read, source);
 }
 
@@ -155,11 +174,14 @@ struct remote_question {
   dns::transport via = dns::transport::udp;
   dns::settings rules;
   std::string token; // the ACL token
+  // For the saved answers of a client agent; not transmitted.
+  span saved_age_max = span::min();
+  client_id client{};
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_question& x) {
-  auto& [packet, via, rules, token] = x;
+  auto& [packet, via, rules, token, local_saved_age_max, local_client] = x;
   return f(packet, via, rules, token);
 }
 

@@ -144,6 +144,8 @@ void node::stop() {
   for (auto& one : parts.loops)
     one->stop();
   parts.core_loop->stop();
+  if (parts.last_answers)
+    (void)parts.last_answers->save(); // it logs a failure
   if (parts.config.server) {
     parts.leader_loop->stop();
     parts.disposer->close();

@@ -104,7 +104,9 @@ public:
 
   server core;                 // of a client the gateway and the readers alone
   rpc_server_actor rpc_server; // of a server
-  bootstrapper_actor joins;    // of a server
+  std::shared_ptr<answer_file>
+      last_answers;         // of a client with a data directory
+  bootstrapper_actor joins; // of a server
   gossip_service gossip;
   acl_copier_actor copier; // none: no copy of access control is kept
   agent_actor own;

@@ -1,6 +1,8 @@
 // Spawns the actors at both ends of the RPCs between nodes.
 
+#include "actors/agent/run_marker.hpp"
 #include "actors/base/host_limits.hpp"
+#include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/parts.hpp"
@@ -9,6 +11,17 @@
 #include "actors/serving/views/record_reads.hpp"
 
 namespace praetor::actors {
+namespace {
+
+host_time read_host_time() {
+  timespec uptime{};
+  ::clock_gettime(CLOCK_BOOTTIME, &uptime);
+  return {read_host_uptime().boot_id,
+          std::chrono::seconds(uptime.tv_sec) + span(uptime.tv_nsec),
+          span(wall_now()), io::steady_now()};
+}
+
+} // namespace
 
 void node::parts::spawn_client() {
   auto* on = core_loop.get();
@@ -22,6 +35,21 @@ void node::parts::spawn_client() {
   made->limit = limit;
   made->has_acls = config.acl.enabled;
   made->agent_token = [this] { return agent_secret(*access.tokens->now()); };
+  const auto acl = make_access_rules(config);
+  made->saved = std::make_shared<saved_answers>(saved_answer_settings{
+      .outage = config.outage,
+      .node_id = id,
+      .datacenter = config.datacenter,
+      .token_ttl = acl.ttl,
+      .denies_when_down =
+          config.acl.enabled && acl.while_down == down_policy::deny,
+      .record_bytes_max = record_bytes_limit(usable_memory()) / 2});
+  if (!config.dev_mode) {
+    last_answers = std::make_shared<answer_file>(
+        made->saved, make_own_disk(), config.data_dir, read_host_time);
+    last_answers->load();
+    made->writer = spawn_answer_writer(system, last_answers);
+  }
   core.cluster = io::spawn_main(system, on, server_client, std::move(made));
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "http/options.hpp"
+#include "protocol/base/duration.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -13,8 +14,16 @@ http::api_response to_api_response(const remote_reply& reply) {
     return {.body = reply.failure.text};
   // The agent's own endpoints set the header themselves.
   auto index = http::parse_uint(header_of(reply, "X-Consul-Index"));
-  return {reply.status, reply.body, index ? *index : reply.source.index,
-          reply.headers, reply.records};
+  http::api_response response{reply.status, reply.body,
+                              index ? *index : reply.source.index,
+                              reply.headers, reply.records};
+  if (reply.saved)
+    response.headers.push_back(
+        {saved_answer_header,
+         reply.saved->token_lifetime
+             ? format_duration(*reply.saved->token_lifetime)
+             : "unlimited"});
+  return response;
 }
 
 } // namespace
@@ -29,6 +38,7 @@ void call_api(caf::scheduled_actor* self, const api_endpoint& endpoint,
                      std::move(call.target),
                      std::move(call.headers),
                      std::move(call.body)};
+  rpc.saved = call.saved;
   auto pending =
       endpoint.receiver
           ? request(self, endpoint.receiver, at::call::value, std::move(rpc))

@@ -29,7 +29,11 @@ struct api_request {
   std::uint64_t ticket = 0; // lets a server cancel a blocking query
   std::string body = {};
   std::vector<http::header> headers = {};
+  saved_use saved = saved_use::if_stale;
 };
+
+/// Marks a saved answer. Its value is the remaining lifetime of the ACL token.
+inline constexpr const char* saved_answer_header = "X-Praetor-Saved";
 
 using api_callback = std::function<void(const http::api_response&)>;
 

@@ -116,7 +116,7 @@ void ask_agent_with_rights(const open_request& to, const serving_parts& with,
        is_trusted_agent(with, asked.token)))
     return ask_agent(to, with, std::move(asked));
   auto kept = std::make_shared<http::agent_action>(std::move(asked));
-  when_known(to, with, kept->token, [=, &with] {
+  auto authorize = [=, &with] {
     auto newest = with.readers->newest();
     auto who = with.access->rights_here(kept->token, *newest);
     if (!who)
@@ -125,7 +125,12 @@ void ask_agent_with_rights(const open_request& to, const serving_parts& with,
     if (auto repeated = without_wait(*kept))
       return wait_at_agent(to, with, std::move(*kept), *std::move(repeated));
     ask_agent(to, with, std::move(*kept));
-  });
+  };
+  const auto& token = kept->token;
+  if ((!token.empty() && token == with.access->own()->agent_master) ||
+      (with.access->is_known_here(token) && has_lost_quorum(with)))
+    return authorize();
+  when_known(to, with, token, authorize);
 }
 
 } // namespace

@@ -48,4 +48,8 @@ bool defers_to_leader(http::runs_on node, const shared_state& source);
 void when_known(const open_request& to, const serving_parts& with,
                 const std::string& token, std::function<void()> act);
 
+/// Whether this server has been without a leader for longer than an election
+/// takes. Requests that need no leader then stop waiting for one.
+bool has_lost_quorum(const serving_parts& with);
+
 } // namespace praetor::actors

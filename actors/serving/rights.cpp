@@ -108,6 +108,12 @@ void when_known(const open_request& to, const serving_parts& with,
              [to, &with, act = std::move(act)] { when_begun(to, with, act); });
 }
 
+bool has_lost_quorum(const serving_parts& with) {
+  constexpr span election_time = std::chrono::seconds(2);
+  return replica_age(with) > election_time &&
+         with.readers->source().can_serve_stale_reads();
+}
+
 bool is_trusted_agent(const serving_parts& with, const std::string& token) {
   return !with.access ||
          (token.empty() &&

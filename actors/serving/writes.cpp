@@ -13,6 +13,7 @@
 #include "http/records/acl/render_acl.hpp"
 #include "http/records/acl/templated_policies.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
@@ -113,7 +114,9 @@ struct acl_service {
         out->headers.push_back({user_header, user});
       if (lifetime)
         out->headers.push_back({lifetime_header, format_duration(*lifetime)});
-      to.answer(out);
+      // This makes the agent look for a server that has a leader.
+      const http::read_source leaderless{.leader_known = false};
+      to.answer(out, replica_age(with) > span{} ? &leaderless : nullptr);
     };
     if (!with.access->is_known_here(token)) {
       auto told = with.access->told_rules(token);
@@ -337,10 +340,20 @@ void execute(const open_request& to, const serving_parts& with,
   if (!with.access)
     return to.answer(http::error_reply(401, "ACL support disabled"));
   auto kept = std::make_shared<http::acl_action>(std::move(asked));
-  when_known(to, with, kept->options.token, [=, &with] {
-    when_fresh(to, with, {}, [=, &with] {
-      std::visit(acl_service{to, with, *kept}, kept->request);
-    });
+  auto run = [=, &with] {
+    std::visit(acl_service{to, with, *kept}, kept->request);
+  };
+  // Agents authorize their own API with these rules, which needs no leader.
+  const bool is_leaderless =
+      std::holds_alternative<http::acl::own_rules>(kept->request) &&
+      replica_age(with) > span{} &&
+      with.readers->source().can_serve_stale_reads();
+  const auto& token = kept->options.token;
+  if (is_leaderless && has_lost_quorum(with) &&
+      with.access->is_known_here(token) && !rights_of(with, token))
+    return refuse(to, no_leader()); // the token may be newer than this state
+  when_known(to, with, token, [=, &with] {
+    is_leaderless ? run() : when_fresh(to, with, {}, run);
   });
 }
 

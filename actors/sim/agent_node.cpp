@@ -27,6 +27,17 @@ status agent_node::start() {
   made->time = &clock;
   made->carrier = carrier_.get();
   made->seed = chance_.next();
+  made->saved = std::make_shared<saved_answers>(
+      saved_answer_settings{config_.outage, id_, config_.datacenter});
+  auto file = std::make_shared<answer_file>(
+      made->saved,
+      std::shared_ptr<storage::disk>(std::shared_ptr<void>(), &disk),
+      config_.data_dir, [this] {
+        return host_time{
+            "boot", clock.now().time_since_epoch(), {}, clock.now()};
+      });
+  file->load();
+  made->writer = spawn_answer_writer(net_.system(), std::move(file));
   cluster_ =
       io::spawn_on(net_.system(), nullptr, server_client, std::move(made));
   member_parts parts;

@@ -318,8 +318,10 @@ void write_parameters(json_writer& json, const route& one,
     json.end_object();
   }
   write_query_parameters(json, each.parameters);
-  if (one.policy.has(trait::max_stale) && each.parameters.starts_with("+read"))
-    write_query_parameters(json, "leader,max_stale");
+  if (each.parameters.starts_with("+read"))
+    write_query_parameters(json, one.policy.has(trait::max_stale)
+                                     ? "leader,max_stale"
+                                     : "max_stale");
   if (shows_json)
     write_reference(json, "parameters", "pretty");
   json.end_array();

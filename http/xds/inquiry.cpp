@@ -5,6 +5,7 @@
 #include "http/uri.hpp"
 #include "http/xds/endpoint_table.hpp"
 #include "http/xds/requests.hpp"
+#include "protocol/base/errors.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -58,7 +59,10 @@ follower::step follower::take(const api_response& response,
     out.pause = watch_.on_failure(response.failure());
     // What was known holds while servers are away, but not once it is refused.
     bool is_final = status == 403 || (status == 400 && !newest_);
-    if (!is_final && (newest_ || watch_.job().failures < failures_borne))
+    // Without servers, a running proxy must not be told that an upstream is
+    // empty.
+    if (!is_final && (newest_ || is_no_server(response.body) ||
+                      watch_.job().failures < failures_borne))
       return out;
     status = is_final ? status : 0;
   }

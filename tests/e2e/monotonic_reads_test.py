@@ -129,7 +129,8 @@ def failover(binary, home):
     behind.put(f"/v1/agent/join/{client.address}")
     until("the client reaches that server", lambda: client.http(
         "GET", "/v1/status/leader").status == 200)
-    check_refusal(client)
+    check_new_state(client)  # from its saved answers
+    equal(client.http("GET", "/v1/catalog/service/db?stale").status, 500)
     leader.start()
     until("the client has the key again",
           lambda: is_value(client, "mode", b"new", "&stale"))

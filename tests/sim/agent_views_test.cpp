@@ -23,6 +23,7 @@ struct watcher {
   view_mode mode;
   std::string consistency;
   modify_index seen = 1;
+  int starts = 0;
 };
 
 sim::world_options options_for(std::uint64_t seed) {
@@ -55,6 +56,17 @@ struct scenario {
         views = std::make_shared<agent_cache>(cluster.net().system(), nullptr,
                                               with, view_settings(), 1);
     };
+    cluster.member_rules().on_stop = [this](std::size_t number) {
+      if (number < cluster.size())
+        return;
+      caf::anon_send_exit(std::exchange(views, nullptr)->actor(),
+                          caf::exit_reason::kill);
+      for (auto& client : watchers) { // the host's applications restart too
+        client.seen = 1;
+        client.starts += 1;
+        watch_soon(client);
+      }
+    };
     for (int copy = 0; copy < 3; ++copy) {
       for (auto* consistency : {"", "consistent", "stale"})
         watchers.push_back({view_mode::shared, consistency});
@@ -62,6 +74,7 @@ struct scenario {
     }
   }
   ~scenario() {
+    cluster.member_rules().on_stop = [](std::size_t) {};
     if (views)
       caf::anon_send_exit(views->actor(), caf::exit_reason::kill);
   }
@@ -136,6 +149,35 @@ struct scenario {
     client.seen = index;
   }
 
+  void watch_soon(watcher& client) {
+    cluster.time.after(pause(300ms), [this, &client, starts = client.starts] {
+      if (starts == client.starts)
+        views ? watch(client) : watch_soon(client);
+    });
+  }
+
+  void start() {
+    REQUIRE(cluster.begin());
+    write();
+    for (auto& client : watchers)
+      watch(client);
+    cluster.after_event();
+  }
+
+  void converge() {
+    cluster.heal();
+    auto before = acknowledged;
+    CHECK(cluster.run_until([&] { return acknowledged > before; }, 60s));
+    is_writing = false;
+    auto all_are_current = [&] {
+      return std::ranges::all_of(watchers, [&](const watcher& client) {
+        return client.seen >= acknowledged;
+      });
+    };
+    CHECK(cluster.run_until(all_are_current, 60s));
+    CHECK(cluster.checks().violation() == "");
+  }
+
   void watch(watcher& client) {
     view_query query{.key = client.consistency,
                      .mode = client.mode,
@@ -147,16 +189,18 @@ struct scenario {
     query.request.target =
         (lists_keys ? "/v1/kv/view?recurse&" : "/v1/health/service/view?") +
         client.consistency + "&";
-    auto on_result = [this, &client,
+    auto on_result = [this, &client, starts = client.starts,
                       floor = acknowledged](const view_result& found) {
+      if (starts != client.starts)
+        return;
       check(client, floor, found);
-      cluster.time.after(pause(300ms), [this, &client] { watch(client); });
+      watch_soon(client);
     };
-    cluster.net().system().spawn(
-        [this, query, on_result](caf::event_based_actor* self) {
-          request(self, views->actor(), at::read::value, query)
-              .then(on_result, [](caf::error&) {});
-        });
+    cluster.net().system().spawn([cache = views->actor(), query,
+                                  on_result](caf::event_based_actor* self) {
+      request(self, cache, at::read::value, query)
+          .then(on_result, [](caf::error&) {});
+    });
   }
 };
 
@@ -164,37 +208,49 @@ TEST_CASE("views keep the promises of the consistency modes under faults") {
   using enum sim::fault_kind;
   sim::profile faults{"views", "", true, {}, true};
   for (int kind = 0; kind <= static_cast<int>(slow_apply); ++kind)
-    if (kind != static_cast<int>(crash_agent)) // views end with their agent
-      faults.kinds.push_back(static_cast<sim::fault_kind>(kind));
+    faults.kinds.push_back(static_cast<sim::fault_kind>(kind));
   std::size_t versions = 0;
   constexpr std::uint64_t seeds = 12;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
     scenario run(seed);
-    REQUIRE(run.cluster.begin());
-    run.write();
-    for (auto& client : run.watchers)
-      run.watch(client);
-    run.cluster.after_event();
+    run.start();
     run.cluster.run_for(2s);
     sim::storm storm(run.cluster, faults, nullptr, seed);
     storm.rage(8s);
     storm.end();
-    run.cluster.heal();
-    auto before = run.acknowledged;
-    CHECK(
-        run.cluster.run_until([&] { return run.acknowledged > before; }, 60s));
-    run.is_writing = false;
-    auto all_are_current = [&] {
-      return std::ranges::all_of(run.watchers, [&](const watcher& client) {
-        return client.seen >= run.acknowledged;
-      });
-    };
-    CHECK(run.cluster.run_until(all_are_current, 60s));
-    CHECK(run.cluster.checks().violation() == "");
+    run.converge();
     versions += run.compared.size();
   }
   CHECK(versions > 10 * seeds);
+}
+
+TEST_CASE("saved answers survive the servers, and a crash during their write") {
+  for (std::uint64_t calls = 0; calls < 8; ++calls) {
+    CAPTURE(calls);
+    scenario run((2 * calls) + 1);
+    auto& cluster = run.cluster;
+    const auto agent = cluster.size();
+    run.start();
+    cluster.run_for(3s);
+    const auto saved_index = run.watchers.back().seen;
+    REQUIRE(saved_index > 1);
+    cluster.run_for(2s);
+    cluster.agent_at(agent).disk.fail_call(calls, true);
+    for (std::size_t server = 0; server < cluster.size(); ++server)
+      cluster.crash(server, {});
+    cluster.run_for(2s);
+    cluster.crash_agent(agent,
+                        {.keep_names = calls % 2 == 0, .scatter = calls});
+    cluster.start_agent(agent);
+    run.compared.clear();
+    cluster.run_for(3s);
+    CHECK(run.compared.size() == 1);
+    for (const auto& client : run.watchers)
+      CHECK((client.seen >= saved_index) ==
+            (client.consistency == "stale" || client.consistency == "cached"));
+    run.converge();
+  }
 }
 
 } // namespace agent_views_test

@@ -81,7 +81,8 @@ void resolve_own_token(caf::scheduled_actor* self,
   ask_keeper(self, {context->access, context->cluster, context->datacenters},
              {.target = "/v1/internal/acl/rules?datacenter=" +
                         http::encode_query(context->config().datacenter),
-              .token = secret},
+              .token = secret,
+              .saved = saved_use::never},
              [=](const http::api_response& response) {
                if (response.status == 403)
                  return judge_own_token(*context, secret, response.failure());

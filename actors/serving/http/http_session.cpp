@@ -18,6 +18,7 @@
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/views/record_reads.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
 
@@ -208,11 +209,17 @@ void call_relay(http_session_ptr self, const Handle& relay,
 
 void send_remote_reply(http_session_ptr self, const remote_reply& reply) {
   auto response = from_remote(reply, *self->state.active().request);
+  if (reply.records) { // a saved answer that a view has fetched
+    self->state.active().stage = request_stage::executing{};
+    return respond_with_records(
+        active_handle(self), *self->state.services->readers,
+        "saved " + to_key(reply.records->identity), response, reply.source);
+  }
   auto client = [self] {
     return active_handle(self).client(active_token(self->state));
   };
   send_response(self, self->state.services->readers->count(response, client),
-                reply.is_read ? &reply.source : nullptr);
+                reply.is_read || reply.saved ? &reply.source : nullptr);
 }
 
 // Forwards the active request to a server of the local datacenter.

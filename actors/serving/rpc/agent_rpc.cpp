@@ -155,6 +155,24 @@ remote_entries run_remote_query(const serving_parts& with,
 
 } // namespace
 
+error publish_slice(published_state& into, const node_slice& given) {
+  // An unknown agent token reads nothing. Services have tokens of their own, so
+  // they must be registered all the same.
+  if (given.failure.code != errc::ok && given.failure.code != errc::denied)
+    return given.failure;
+  auto made = std::make_shared<storage::state>();
+  modify_index index = 0;
+  for (auto& bytes : given.commands) {
+    auto command = model::decode_command(bytes);
+    if (!command)
+      return command.failure();
+    model::change_set ignored;
+    storage::apply(*made, ++index, *command, ignored);
+  }
+  into.publish(std::move(made));
+  return {errc::ok, {}};
+}
+
 caf::typed_response_promise<model::outcome>
 propose_for_agent(rpc_server_ptr self, const proposal& command,
                   const agent_credentials& credentials) {

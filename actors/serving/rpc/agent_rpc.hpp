@@ -21,4 +21,7 @@ read_for_agent(rpc_server_ptr self, const std::string& node,
 caf::typed_response_promise<remote_entries>
 execute_for_datacenter(rpc_server_ptr self, const remote_query& query);
 
+/// On a client agent: publishes a state that has only the records of its node.
+error publish_slice(published_state& into, const node_slice& given);
+
 } // namespace praetor::actors

@@ -57,6 +57,20 @@ bool charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
 }
 
 // Routes take the name of their node from it, and how it wants addresses.
+std::optional<token_grant> grant_for(const serving_parts& with,
+                                     const std::string& token, int status) {
+  if (!with.access)
+    return token_grant{token_grant::no_acls};
+  if (!with.readers->source().can_serve_stale_reads())
+    return std::nullopt;
+  auto newest = with.readers->newest();
+  auto grant = with.access->grant_of(token, *newest);
+  // A request may also fail because this server does not know the token yet.
+  const bool is_unsure = grant && grant->rights == token_grant::revoked &&
+                         status >= 400 && status != 403;
+  return is_unsure ? std::nullopt : grant;
+}
+
 const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked) {
   bool is_ours =

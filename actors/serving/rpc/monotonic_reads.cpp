@@ -1,6 +1,7 @@
 #include "actors/serving/rpc/monotonic_reads.hpp"
 
 #include "actors/serving/execution.hpp"
+#include "actors/serving/outage/status_probe.hpp"
 #include "actors/serving/rpc/packet_promise.hpp"
 #include "actors/transport/state_index.hpp"
 
@@ -30,6 +31,8 @@ void catch_up_with_leader(rpc_server_ptr self,
 bool reads_state(const http::action& action) {
   if (const auto* local = std::get_if<http::agent_action>(&action))
     return std::holds_alternative<http::agent::authorize>(local->request);
+  if (const auto* acl = std::get_if<http::acl_action>(&action))
+    return std::holds_alternative<http::acl::own_rules>(acl->request);
   return std::holds_alternative<http::read_action>(action) ||
          std::holds_alternative<http::query_action>(action) ||
          std::holds_alternative<http::transaction_read>(action);
@@ -61,6 +64,32 @@ void execute_monotonic(rpc_server_ptr self, const open_request& to,
     else
       send_elsewhere();
   });
+}
+
+caf::typed_response_promise<remote_reply>
+report_status(rpc_server_ptr self, const remote_request& probe,
+              modify_index known_index) {
+  auto promise = self->make_response_promise<remote_reply>();
+  const auto& source = self->state.with->readers->source();
+  const auto min_index = min_index_of(probe).value_or(0);
+  auto respond = [=, &source](bool is_current) mutable {
+    auto state = source.state.newest();
+    server_status status;
+    if (is_current || source.is_lagging_follower() ||
+        (source.can_serve_stale_reads() && state->applied >= min_index))
+      status.level = source.raft.current_leadership()->leader_known
+                         ? agent::service_level::full
+                         : agent::service_level::stale_reads;
+    if (is_current || state->applied >= std::max<modify_index>(known_index, 1))
+      status.history = history_of(*state);
+    promise.deliver(to_reply(status));
+  };
+  if (source.can_serve_stale_reads() &&
+      served_index(source) >= std::max(min_index, known_index))
+    respond(false);
+  else
+    catch_up_with_leader(self, respond);
+  return promise;
 }
 
 caf::typed_response_promise<remote_packet>

@@ -20,6 +20,11 @@ void execute_monotonic(rpc_server_ptr self, const open_request& to,
                        http::action&& action, modify_index min_index,
                        const std::function<void()>& send_elsewhere);
 
+/// Responds to a probe of outage/status_probe.hpp.
+caf::typed_response_promise<remote_reply>
+report_status(rpc_server_ptr self, const remote_request& probe,
+              modify_index known_index);
+
 caf::typed_response_promise<remote_packet>
 resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded);
 

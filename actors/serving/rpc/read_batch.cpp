@@ -9,8 +9,9 @@ namespace {
 // The headers include the ACL token.
 auto without_ticket(const remote_request& request) {
   const auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-               received_at, policy] = request;
-  return std::tie(target, headers, node, method, body, shows_wan_addresses);
+               received_at, policy, saved] = request;
+  return std::tie(target, headers, node, method, body, shows_wan_addresses,
+                  saved);
 }
 
 } // namespace

@@ -5,6 +5,8 @@
 #include "actors/runtime/client_turns.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/outage/status_probe.hpp"
+#include "actors/serving/outage/token_grant.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
@@ -55,6 +57,10 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   state.views->finish(number, head, body);
   one.usage.end(*state.with, head.status, (body ? *body : head.body).size());
   check_views_later(self);
+  if (one.grant_token) {
+    head.headers.reserve(head.headers.size() + 2);
+    set_grant(head, grant_for(*state.with, *one.grant_token, head.status));
+  }
   if (one.reports_state_index)
     set_state_index(head, served_index(state.with->readers->source()));
   if (body && io::queues_body(one.sender, head, body->size())) {
@@ -329,6 +335,8 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   if (asked.ticket != 0)
     state.numbers.emplace(asked.ticket, to.number);
   auto token = http::token_of(request);
+  if (!forwarded_header(asked, grant_header).empty())
+    one.grant_token = token;
   one.usage.begin(to, *state.with, token);
   one.request_bytes =
       (4 * (asked.target.size() + token.size())) + (2 * asked.body.size());
@@ -435,7 +443,11 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
   // CAF would print each unknown message, with any token in it.
   self->set_default_handler(caf::drop);
   return {
-      [=](at::call, const remote_request& asked) { return call(self, asked); },
+      [=](at::call, const remote_request& asked) {
+        auto known_index = known_index_in(asked);
+        return known_index ? report_status(self, asked, *known_index)
+                           : call(self, asked);
+      },
       [=](at::unwatch, std::uint64_t ticket) { unwatch(self, ticket); },
       [=](at::resolve, const remote_question& asked) {
         return resolve_monotonic(self, asked);

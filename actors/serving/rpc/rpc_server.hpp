@@ -37,7 +37,8 @@ struct rpc_server_state : rpc_server_parts {
     bool is_remote = false; // another datacenter carries it out
     bool is_led = false;    // the leader does, as our state falls behind
     bool takes_parts = false;
-    bool reports_state_index = false; // see transport/state_index.hpp
+    bool reports_state_index = false;       // see transport/state_index.hpp
+    std::optional<std::string> grant_token; // see outage/token_grant.hpp
     bool is_write = false;
     bool awaits_leader = false; // a write that has not been proposed yet
     model::author by;           // whose request it is
@@ -77,6 +78,10 @@ begin_call(rpc_server_ptr self, model::author requester,
 bool admit_call(rpc_server_state& server, const open_request& call,
                 const remote_request& origin, const http::request& request,
                 const http::routed& routed);
+
+/// The grant for a response with this status.
+std::optional<token_grant> grant_for(const serving_parts& with,
+                                     const std::string& token, int status);
 
 const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked);

@@ -5,9 +5,10 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "actors/serving/views/view_protocol.hpp"
+#include "actors/serving/rpc/agent_rpc.hpp"
+#include "actors/serving/rpc/call_duration.hpp"
+#include "actors/serving/rpc/server_requests.hpp"
 #include "actors/transport/reply_parts.hpp"
-#include "http/uri.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/stagger.hpp"
 
@@ -48,10 +49,12 @@ void connect_to_first(server_client_state& state) {
 
 void send(server_client_ptr self, const job_ptr& one) {
   auto& state = self->state;
-  if (state.servers.empty())
-    return one->give_up(no_known_server());
   if (state.time->now() >= state.rebalance_due)
     shuffle(state);
+  if (state.saved && divert(self, one))
+    return;
+  if (state.servers.empty())
+    return one->give_up(no_known_server());
   connect_to_first(state);
   one->send(one);
 }
@@ -61,54 +64,6 @@ bool is_over_limit(server_client_state& state, client_id client) {
   if (state.limit)
     state.rate.configure(state.limit->rate, state.limit->burst);
   return !state.rate.take(client, *state.time);
-}
-
-void begin(server_client_ptr self, bool changes_nothing,
-           std::function<void(const job_ptr&)> how,
-           std::function<void(error)> give_up, client_id client = {},
-           bool is_limited = true) {
-  if (is_limited && is_over_limit(self->state, client))
-    return give_up(agent_rate_limited());
-  auto one = std::make_shared<client_job>();
-  one->until = self->state.time->now() + self->state.leader_wait;
-  one->changes_nothing = changes_nothing;
-  one->send = std::move(how);
-  one->give_up = std::move(give_up);
-  send(self, one);
-}
-
-template <class Reply>
-bool lacks_leader(const Reply& given) {
-  return given.failure.code == errc::no_leader;
-}
-bool lacks_leader(const remote_reply& given) {
-  return given.status == 500 && is_no_leader(given.body);
-}
-bool lacks_leader(const remote_packet& given) {
-  return is_refused(given);
-}
-
-// Sends the message to an actor of the first server. One that has waited for a
-// leader in vain may be cut off from the other servers, and is asked last.
-template <class Reply, class Handle, class F, class... Ts>
-void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
-         F done, const Ts&... what) {
-  auto& first = self->state.servers.front();
-  auto id = first.id;
-  auto serial = track_attempt(self, one);
-  request(self, first.*which, what...)
-      .then(
-          [=, done = std::move(done)](const Reply& given) mutable {
-            if (!settle_attempt(self->state, serial))
-              return;
-            if (lacks_leader(given))
-              demote(self, id);
-            done(given);
-          },
-          [=](caf::error& why) {
-            if (settle_attempt(self->state, serial))
-              on_lost_reply(self, one, id, why);
-          });
 }
 
 template <class Reply>
@@ -126,10 +81,10 @@ pass_on(server_client_ptr self, Handle server::*which, const Ts&... what) {
   auto finish = [promise](const Reply& given) mutable {
     promise.deliver(given);
   };
-  begin(
+  begin_job(
       self, true,
       [=](const job_ptr& one) {
-        ask<Reply>(self, one, which, finish, what...);
+        ask_first_server<Reply>(self, one, which, finish, what...);
       },
       [=](error why) mutable { finish(refusal<Reply>(std::move(why))); });
   return promise;
@@ -143,66 +98,22 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
   auto finish = [promise](const model::outcome& outcome) mutable {
     promise.deliver(outcome);
   };
-  begin(
+  begin_job(
       self, false,
       [=](const job_ptr& job) {
         if (command.credentials &&
             self->state.servers.front().takes_agent_tokens)
-          ask<model::outcome>(self, job, &server::rpc_server, finish,
-                              at::propose::value, command,
-                              *command.credentials);
+          ask_first_server<model::outcome>(self, job, &server::rpc_server,
+                                           finish, at::propose::value, command,
+                                           *command.credentials);
         else
-          ask<model::outcome>(self, job, &server::cluster, finish, legacy_atom,
-                              command);
+          ask_first_server<model::outcome>(self, job, &server::cluster, finish,
+                                           legacy_atom, command);
       },
       [=](error why) mutable {
         finish(refusal<model::outcome>(std::move(why)));
       });
   return promise;
-}
-
-bool is_subscription(const remote_request& request) {
-  return std::ranges::count(request.headers,
-                            std::string_view(view_protocol::stamp_header),
-                            &http::header::name) > 0;
-}
-
-std::optional<std::string> query_parameter(const remote_request& request,
-                                           std::string_view wanted) {
-  std::string_view target = request.target;
-  if (target.find(wanted) == target.npos && target.find('%') == target.npos)
-    return std::nullopt;
-  http::query_pairs parameters;
-  if (auto mark = target.find('?'); mark != std::string_view::npos)
-    http::parse_query(target.substr(mark + 1), parameters);
-  for (auto& [name, value] : parameters)
-    if (name == wanted)
-      return std::move(value);
-  return std::nullopt;
-}
-
-bool is_blocking_query(const remote_request& request) {
-  auto index = query_parameter(request, "index");
-  return is_read(request) && index &&
-         index->find_first_not_of('0') != std::string::npos;
-}
-
-// These requests wait without an `index` parameter.
-bool follows_changes(const remote_request& request) {
-  auto accepts_events = [](const http::header& header) {
-    return header.name == "Accept" &&
-           header.value.find("text/event-stream") != std::string::npos;
-  };
-  return policy_of(request).has(http::trait::change_feed) &&
-         (query_parameter(request, "wait") ||
-          std::ranges::any_of(request.headers, accepts_events));
-}
-
-// A large upload, such as a snapshot, delays the probes behind it.
-bool may_take_long(const remote_request& request) {
-  constexpr std::size_t quick_body_bytes_max = 1u << 20;
-  return request.body.size() > quick_body_bytes_max ||
-         is_blocking_query(request);
 }
 
 remote_reply failure_reply(error cause) {
@@ -215,30 +126,71 @@ remote_reply failure_reply(error cause) {
   return reply;
 }
 
-void send_call(server_client_ptr self, read_batch::group group) {
-  auto rpc = std::make_shared<read_batch::group>(std::move(group));
-  auto finish = [self, rpc](remote_reply reply) {
-    self->state.asked.erase(rpc->request.ticket);
-    if (self->state.has_acls)
-      self->state.rate.observe(rpc->request, reply.status);
-    self->state.floor.observe(min_index_of(rpc->request).value_or(0),
-                              take_state_index(reply));
-    // Saves each HTTP session a copy. A large body is charged to each of them.
-    constexpr std::size_t shared_body_bytes_max = 32U << 10;
-    if (rpc->clients.size() > 1 && reply.status == 200 && !reply.body.empty() &&
-        reply.body.size() <= shared_body_bytes_max)
-      reply.queued_body = std::make_shared<const std::string>(reply.body);
-    auto shared_reply = caf::make_message(std::move(reply));
-    for (auto& client : rpc->clients)
-      client.deliver(shared_reply);
+struct pending_call : read_batch::group {
+  std::optional<saved_request> saved;
+};
+
+void deliver_to_clients(server_client_ptr self, pending_call& rpc,
+                        remote_reply reply) {
+  self->state.asked.erase(rpc.request.ticket);
+  if (self->state.has_acls)
+    self->state.rate.observe(rpc.request, reply.status);
+  // Saves each HTTP session a copy. A large body is charged to each of them.
+  constexpr std::size_t shared_body_bytes_max = 32U << 10;
+  if (rpc.clients.size() > 1 && reply.status == 200 && !reply.body.empty() &&
+      reply.body.size() <= shared_body_bytes_max)
+    reply.queued_body = std::make_shared<const std::string>(reply.body);
+  auto shared_reply = caf::make_message(std::move(reply));
+  for (auto& client : rpc.clients)
+    client.deliver(shared_reply);
+}
+
+void finish_call(server_client_ptr self, const job_ptr& job, pending_call& rpc,
+                 remote_reply reply) {
+  auto state_index = take_state_index(reply);
+  if (!accept_state_index(self, min_index_of(rpc.request).value_or(0),
+                          state_index))
+    return hold_refused(self, job, no_leader());
+  if (self->state.saved)
+    remember_reply(self, rpc.request, rpc.saved, reply,
+                   state_index.value_or(0));
+  deliver_to_clients(self, rpc, std::move(reply));
+}
+
+// The job's `send` must keep `rpc` alive.
+job_ptr make_call_job(server_client_ptr self, pending_call& rpc) {
+  auto job = std::make_shared<client_job>();
+  job->ticket = rpc.request.ticket;
+  const auto& answers = self->state.saved;
+  if (!answers)
+    return job;
+  rpc.request.headers.push_back({std::string(grant_header), "1"});
+  job->fails_early = rpc.request.saved != saved_use::if_stale;
+  if (answers->settings().outage.serve_stale)
+    rpc.saved = saved_request_of(rpc.request, answers->settings().datacenter);
+  if (!rpc.saved || !rpc.saved->accepts_saved())
+    return job;
+  job->saved = &*rpc.saved;
+  job->fails_early = true;
+  if (rpc.saved->index > 0)
+    job->wait_until = self->state.time->now() + rpc.saved->wait;
+  job->replay = [self, &rpc] {
+    auto reply = self->state.saved->find(*rpc.saved, self->state.time->now());
+    if (reply)
+      deliver_to_clients(self, rpc, std::move(*reply));
+    return reply.has_value();
   };
+  return job;
+}
+
+void send_call(server_client_ptr self, read_batch::group group) {
+  auto rpc = std::make_shared<pending_call>(pending_call{std::move(group), {}});
   bool is_later_step = select_transfer_server(self->state, rpc->request);
-  begin(
+  begin_job(
       self, policy_of(rpc->request).is_repeatable(rpc->request.method),
       [=](const job_ptr& job) {
         auto& request = rpc->request;
         bool is_quick = !may_take_long(request) && !is_later_step;
-        job->ticket = request.ticket;
         job->is_watched = job->is_watched && is_quick;
         job->may_time_out =
             is_later_step ? is_read(request)
@@ -252,19 +204,25 @@ void send_call(server_client_ptr self, read_batch::group group) {
         set_min_index(request, self->state.floor.index());
         auto receiver = self->state.servers.front().rpc_server;
         self->state.asked[request.ticket] = receiver;
-        ask<remote_reply>(
+        ask_first_server<remote_reply>(
             self, job, &server::rpc_server,
             [=](const remote_reply& reply) {
               // The server has not executed the request: it is stopping or
               // behind, or the request was withdrawn.
               if (reply.failure.code == errc::no_leader)
                 return hold_refused(self, job, reply.failure);
-              complete_reply(self, receiver, rpc->request, reply, finish);
+              complete_reply(self, receiver, rpc->request, reply,
+                             [=](const remote_reply& whole) {
+                               finish_call(self, job, *rpc, whole);
+                             });
             },
             at::call::value, request);
       },
-      [finish](error cause) { finish(failure_reply(std::move(cause))); },
-      self->state.rate.sender_of(rpc->request), !is_later_step);
+      [=](error cause) {
+        deliver_to_clients(self, *rpc, failure_reply(std::move(cause)));
+      },
+      self->state.rate.sender_of(rpc->request), !is_later_step,
+      make_call_job(self, *rpc));
 }
 
 void flush_reads(server_client_ptr self) {
@@ -295,65 +253,22 @@ caf::typed_response_promise<remote_reply> call(server_client_ptr self,
   return promise;
 }
 
-caf::typed_response_promise<remote_packet>
-forward_question(server_client_ptr self, const remote_question& original) {
-  auto promise = self->make_response_promise<remote_packet>();
-  auto send_question = [=, question = original](const job_ptr& job) mutable {
-    auto min_index = self->state.floor.index();
-    set_min_index(question, min_index);
-    auto done = [=](remote_packet reply) mutable {
-      auto& state = self->state;
-      if (is_refused(reply)) {
-        job->until = std::min(job->until, state.time->now() + refused_dns_wait);
-        return hold_refused(self, job, no_leader());
-      }
-      state.floor.observe(min_index, take_state_index(reply));
-      promise.deliver(std::move(reply));
-    };
-    ask<remote_packet>(self, job, &server::rpc_server, done, at::resolve::value,
-                       question);
-  };
-  begin(
-      self, true, std::move(send_question),
-      [promise](const error&) mutable { promise.deliver(remote_packet{}); },
-      client_at("dns"));
-  return promise;
-}
-
-// Makes a state that has this node alone and shows it to readers here.
-error publish(published_state& into, const node_slice& given) {
-  // An unknown agent token reads nothing. Services have tokens of their own, so
-  // they must be registered all the same.
-  if (given.failure.code != errc::ok && given.failure.code != errc::denied)
-    return given.failure;
-  auto made = std::make_shared<storage::state>();
-  modify_index index = 0;
-  for (auto& bytes : given.commands) {
-    auto command = model::decode_command(bytes);
-    if (!command)
-      return command.failure();
-    model::change_set ignored;
-    storage::apply(*made, ++index, *command, ignored);
-  }
-  into.publish(std::move(made));
-  return {errc::ok, {}};
-}
-
 caf::typed_response_promise<error> sync(server_client_ptr self,
                                         const std::string& name) {
   auto promise = self->make_response_promise<error>();
-  begin(
+  begin_job(
       self, true,
       [=](const job_ptr& one) {
         auto done = [=](const node_slice& given) mutable {
-          promise.deliver(publish(self->state.readers->state, given));
+          promise.deliver(publish_slice(self->state.readers->state, given));
         };
         if (self->state.servers.front().takes_agent_tokens)
-          ask<node_slice>(self, one, &server::rpc_server, done, at::sync::value,
-                          name, self->state.agent_token());
+          ask_first_server<node_slice>(self, one, &server::rpc_server, done,
+                                       at::sync::value, name,
+                                       self->state.agent_token());
         else
-          ask<node_slice>(self, one, &server::rpc_server, done, at::sync::value,
-                          name);
+          ask_first_server<node_slice>(self, one, &server::rpc_server, done,
+                                       at::sync::value, name);
       },
       [promise](error why) mutable { promise.deliver(std::move(why)); });
   return promise;
@@ -366,10 +281,12 @@ void tell(server_client_ptr self, const leadership_listener_actor& who) {
 void on_server_list(server_client_ptr self, const server_list& known) {
   auto& state = self->state;
   auto before = std::exchange(state.servers, {});
+  bool has_new_server = false;
   for (auto& one : known.servers) {
     auto found = std::find_if(before.begin(), before.end(), [&](auto& each) {
       return each.id == one.id && each.address == one.address;
     });
+    has_new_server |= found == before.end();
     state.servers.push_back(
         found != before.end() ? *found : server{one.id, one.address, {}, {}});
     state.servers.back().takes_agent_tokens = one.takes_agent_tokens;
@@ -382,12 +299,44 @@ void on_server_list(server_client_ptr self, const server_list& known) {
     for (auto& one : state.listeners)
       tell(self, one);
   shuffle(state);
+  if (has_new_server)
+    state.outage.detector.on_new_servers(state.time->now());
+  check_servers(self, has_new_server);
 }
 
 void tick(server_client_ptr self) {
-  auto& state = self->state;
-  state.tick_is_due = false;
+  self->state.tick_is_due = false;
   check_attempts(self);
+  if (self->state.saved)
+    rescue_slow_requests(self);
+  resend_held(self);
+}
+
+void cancel_call(server_client_ptr self, std::uint64_t ticket) {
+  auto& state = self->state;
+  if (auto parked = state.outage.parked.extract(ticket))
+    parked.mapped()->give_up(no_known_server());
+  if (auto sent = state.asked.find(ticket); sent != state.asked.end())
+    self->send(sent->second, at::unwatch::value, ticket);
+}
+
+} // namespace
+
+void begin_job(server_client_ptr self, bool changes_nothing,
+               std::function<void(const job_ptr&)> how,
+               std::function<void(error)> give_up, client_id client,
+               bool is_limited, const job_ptr& one) {
+  if (is_limited && is_over_limit(self->state, client))
+    return give_up(agent_rate_limited());
+  one->until = self->state.time->now() + self->state.leader_wait;
+  one->changes_nothing = changes_nothing;
+  one->send = std::move(how);
+  one->give_up = std::move(give_up);
+  send(self, one);
+}
+
+void resend_held(server_client_ptr self) {
+  auto& state = self->state;
   for (auto& one : std::exchange(state.held, {})) {
     if (state.time->now() >= one->retry_at) {
       send(self, one);
@@ -397,8 +346,6 @@ void tick(server_client_ptr self) {
     }
   }
 }
-
-} // namespace
 
 void tick_soon(server_client_ptr self) {
   auto& state = self->state;
@@ -414,6 +361,8 @@ server_client(server_client_ptr self,
   static_cast<server_client_parts&>(state) = std::move(*parts);
   PRAETOR_ASSERT(state.readers && state.time && state.carrier);
   state.chance = prng(state.seed);
+  if (state.saved)
+    start_outage_checks(self);
   return {
       [=](at::propose, const proposal& given) {
         return propose(self, at::propose::value, given);
@@ -446,14 +395,9 @@ server_client(server_client_ptr self,
         return fail(errc::unsupported, "requires a server");
       },
       [=](at::call, remote_request& rpc) { return call(self, std::move(rpc)); },
-      [=](at::unwatch, std::uint64_t ticket) {
-        auto& asked = self->state.asked;
-        auto found = asked.find(ticket);
-        if (found != asked.end())
-          self->send(found->second, at::unwatch::value, ticket);
-      },
-      [=](at::resolve, const remote_question& asked) {
-        return forward_question(self, asked);
+      [=](at::unwatch, std::uint64_t ticket) { cancel_call(self, ticket); },
+      [=](at::resolve, remote_question& asked) {
+        return forward_question(self, std::move(asked));
       },
       [=](at::execute, const remote_query& asked) {
         return pass_on<remote_entries>(self, &server::rpc_server,
@@ -472,6 +416,9 @@ server_client(server_client_ptr self,
       [](at::publish, const state_update&) {},
       [=](at::tick) { tick(self); },
       [=](at::flush) { flush_reads(self); },
+      [=](at::expire) { on_outage_tick(self); },
+      [=](at::renew) { on_history_due(self); },
+      [=](at::save) { on_save_due(self); },
   };
 }
 

@@ -2,9 +2,12 @@
 
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/raft/leader_client.hpp"
+#include "actors/serving/outage/answer_file.hpp"
 #include "actors/serving/rpc/read_batch.hpp"
 #include "actors/serving/rpc/rpc_rate.hpp"
 #include "actors/transport/state_index.hpp"
+#include "protocol/agent/outage_detector.hpp"
+#include "protocol/agent/write_budget.hpp"
 
 #include <atomic>
 
@@ -40,6 +43,16 @@ inline constexpr span refused_read_pause = std::chrono::milliseconds(250);
 /// A refused DNS query fails after this time, before its resolver gives up.
 inline constexpr span refused_dns_wait = std::chrono::seconds(2);
 
+/// A request that has a saved answer makes the agent check its servers after
+/// this time, and gets that answer unless one of them has a leader.
+inline constexpr span slow_request_time = std::chrono::milliseconds(300);
+/// An agent that starts has this long to find a server, before it assumes an
+/// outage and serves answers that may be days old.
+inline constexpr span first_join_wait = std::chrono::seconds(1);
+/// With `outage.reject_other_cluster`, a server must show its history again
+/// after this time, because it may have restarted with an empty disk.
+inline constexpr span proof_lifetime = std::chrono::seconds(1);
+
 /// How often an agent may ask servers: `limits.rpc_rate` and `rpc_max_burst`.
 /// Any thread; a reload changes it.
 struct request_limit {
@@ -62,6 +75,9 @@ struct server_client_parts {
   bool has_acls = false;
   /// The ACL token with which anti-entropy reads the catalog.
   std::function<std::string()> agent_token = [] { return std::string(); };
+  /// Null between datacenters, where outages are not detected.
+  std::shared_ptr<saved_answers> saved;
+  answer_writer_actor writer; // null without a data directory
 };
 
 /// The gateway of an agent without a state: has a server do everything, and
@@ -76,6 +92,7 @@ struct server_client_state : server_client_parts {
     cluster_client_actor cluster;
     rpc_server_actor rpc_server;
     bool takes_agent_tokens = false;
+    instant proven_until{}; // see `proof_lifetime`
   };
   /// What was asked, until it is answered.
   struct job {
@@ -90,6 +107,12 @@ struct server_client_state : server_client_parts {
     std::uint64_t ticket = 0; // of a forwarded HTTP request
     std::function<void(const std::shared_ptr<job>&)> send;
     std::function<void(error)> give_up;
+    const saved_request* saved = nullptr; // owned by `send`
+    /// Set if the request accepts a saved answer. Returns false without one.
+    std::function<bool()> replay;
+    instant wait_until{}; // of a blocking query that accepts one
+    bool fails_early =
+        false; // in a long outage, instead of waiting for a server
   };
   using job_ptr = std::shared_ptr<job>;
   /// A request that a server has not responded to yet.
@@ -108,6 +131,26 @@ struct server_client_state : server_client_parts {
     std::optional<instant> replaced_at;
   };
 
+  struct outage_state {
+    agent::outage_detector detector;
+    bool is_ticking = false;
+    bool is_reported = false;
+    instant join_deadline{};
+    instant next_slow_check{};
+    /// Blocking queries that wait for the end of the outage, by ticket.
+    std::multimap<std::uint64_t, job_ptr> parked;
+
+    agent::cluster_memory cluster;
+    span history_interval{};
+    std::optional<timer_id> history_timer;
+
+    agent::write_budget writes;
+    instant saved_at{};
+    bool is_save_planned = false;
+    bool is_saving = false;
+  };
+
+  outage_state outage;
   std::deque<server> servers;                // the first one is asked
   std::map<std::uint64_t, attempt> attempts; // by a serial number
   std::uint64_t attempts_made = 0;
@@ -127,9 +170,11 @@ struct server_client_state : server_client_parts {
   prng chance{1};
 };
 
-/// It sends itself `at::flush` to send the `unsent_reads`.
-using server_client_actor =
-    cluster_client_actor::extend<caf::reacts_to<at::flush>>;
+/// It sends itself `at::flush` to send the `unsent_reads`. Its timers send
+/// `at::expire` during outages, `at::renew` for the history, and `at::save`.
+using server_client_actor = cluster_client_actor::extend<
+    caf::reacts_to<at::flush>, caf::reacts_to<at::expire>,
+    caf::reacts_to<at::renew>, caf::reacts_to<at::save>>;
 using server_client_ptr =
     io::pinned_ptr<server_client_actor, server_client_state>;
 
@@ -140,6 +185,7 @@ server_client(server_client_ptr self,
 // -- server_client.cpp, for server_failover.cpp
 
 void tick_soon(server_client_ptr self);
+void resend_held(server_client_ptr self);
 /// Returns true if the request continues a snapshot transfer. If its server is
 /// in this datacenter, it becomes the first one.
 bool select_transfer_server(server_client_state& state,
@@ -166,6 +212,33 @@ std::uint64_t track_attempt(server_client_ptr self,
 bool settle_attempt(server_client_state& state, std::uint64_t serial);
 /// Probes a server that does not respond, and moves on to one that does.
 void check_attempts(server_client_ptr self);
+error unreachable_servers(const server_client_state& state);
+
+// -- server_outage.cpp
+
+void start_outage_checks(server_client_ptr self);
+/// Starts a round of probes. Only `is_news` shortens the pause between two.
+void check_servers(server_client_ptr self, bool is_news = false);
+void on_history_due(server_client_ptr self);
+void on_outage_tick(server_client_ptr self);
+/// Returns true if the request must not be sent now. It has then been answered,
+/// failed or held.
+bool divert(server_client_ptr self, const server_client_state::job_ptr& job);
+void rescue_slow_requests(server_client_ptr self);
+
+// -- server_answers.cpp
+
+/// Returns false if the response may be from a cluster that the agent rejects.
+bool accept_state_index(server_client_ptr self, modify_index min_index,
+                        std::optional<modify_index> state_index);
+void remember_reply(server_client_ptr self, const remote_request& request,
+                    const std::optional<saved_request>& saved,
+                    remote_reply& reply, modify_index state_index);
+void remember_packet(server_client_ptr self, const saved_request& saved,
+                     std::string& packet, const answer_origin& origin);
+void save_soon(server_client_ptr self);
+void on_save_due(server_client_ptr self);
+void save_answers(server_client_ptr self);
 
 } // namespace praetor::actors
 

@@ -188,6 +188,8 @@ void expire_attempts(server_client_ptr self) {
   }
 }
 
+} // namespace
+
 // Names the lowest address, so that all agents report the same text.
 error unreachable_servers(const server_client_state& state) {
   std::string reason;
@@ -199,13 +201,15 @@ error unreachable_servers(const server_client_state& state) {
   return no_reachable_server(reason);
 }
 
-} // namespace
-
 void hold(server_client_ptr self, const server_client_state::job_ptr& one,
           error why) {
   auto& state = self->state;
-  if (state.time->now() >= one->until)
-    return one->give_up(std::move(why));
+  check_servers(self);
+  if (state.time->now() >= one->until) {
+    if (!one->replay || one->saved->index > 0 || !one->replay())
+      one->give_up(std::move(why));
+    return;
+  }
   if (state.held.size() >= leader_waiters_max)
     return one->give_up(fail(
         errc::unavailable,
@@ -235,6 +239,9 @@ void on_lost_reply(server_client_ptr self,
                    const server_client_state::job_ptr& one, const node_id& id,
                    const caf::error& why) {
   demote(self, id);
+  if (auto lost = find_server(self->state, id);
+      lost != self->state.servers.end())
+    lost->proven_until = {};
   if (why == caf::sec::runtime_error)
     return one->give_up(fail(errc::unavailable, self->system().render(why)));
   bool never_left = why == caf::sec::cannot_connect_to_node ||
@@ -256,7 +263,8 @@ std::uint64_t track_attempt(server_client_ptr self,
   // Servers without agent tokens are of releases that know no probes.
   if (!request->is_watched || !state.probes_servers ||
       !state.servers.front().takes_agent_tokens) {
-    if (!request->may_time_out || rpc_timeout_of(state) <= span{})
+    if (!request->may_time_out ||
+        (rpc_timeout_of(state) <= span{} && !request->replay))
       return 0;
     request->is_watched = false;
   }

@@ -1,6 +1,7 @@
 #include "actors/serving/views/view.hpp"
 
 #include "actors/serving/views/view_protocol.hpp"
+#include "http/replies.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/errors.hpp"
 
@@ -96,6 +97,10 @@ view_result agent_view::hit(instant now) const {
   auto cached = miss(snapshot_);
   cached.cache = http::cache_use::hit;
   cached.age = age(now);
+  if (cached.source &&
+      (is_failing_ || (query_.mode == view_mode::subscribed &&
+                       cached.age >= 2 * stale_fallback_delay)))
+    cached.source->mark_outdated(cached.age);
   return cached;
 }
 
@@ -199,6 +204,8 @@ void agent_view::start_fetch(modify_index index, span wait,
   if (!wait_text.empty())
     request.target += "&wait=" + http::encode_query(wait_text);
   add_base_headers(snapshot_, request);
+  if (is_cached())
+    request.saved = has_snapshot() ? saved_use::never : saved_use::always;
   if (is_cached() && index > 0)
     request.headers.push_back({view_protocol::stamp_header, snapshot_.stamp});
   auto has_index = [&](auto& entry) { return entry.second.index == index; };
@@ -297,6 +304,10 @@ void agent_view::on_shared_reply(const pending_fetch& fetch,
   bool is_for_all = !is_view_data(reply) || reply.index == 0 || is_cut_short;
   auto waited_until = is_timeout ? std::max(now, fetch.ends_at) : now;
   auto response = miss(reply);
+  if (reply.saved_age) {
+    response.cache = http::cache_use::hit;
+    response.age = *reply.saved_age;
+  }
   respond([&](client& waiting) {
     bool is_due = is_for_all || reply.index > waiting.index ||
                   waiting.deadline <= waited_until;
@@ -353,6 +364,12 @@ std::optional<view_result> agent_view::fall_back(client& waiting, instant now) {
 void agent_view::on_cached_reply(const pending_fetch& fetch,
                                  view_snapshot reply, instant now) {
   next_fetch_at_ = now;
+  if (reply.saved_age && is_view_data(reply)) {
+    confirmed_at_ = now - *reply.saved_age;
+    snapshot_ = std::move(reply);
+    reply = {.content = std::make_shared<const view_content>(
+                 http::error_reply(500, no_reachable_server({}).text))};
+  }
   if (is_view_data(reply))
     return store_cached(fetch, std::move(reply), now);
   if (is_temporary_failure(reply))
@@ -388,8 +405,10 @@ void agent_view::on_cached_failure(const pending_fetch& fetch,
   respond([&](client& waiting) -> std::optional<view_result> {
     if (!waiting.needs_refresh)
       return std::nullopt;
-    return is_fallback_for(waiting.limits, now) ? fall_back(waiting, now)
-                                                : miss(reply);
+    return is_fresh_for(waiting.limits, now) ||
+                   is_fallback_for(waiting.limits, now)
+               ? fall_back(waiting, now)
+               : miss(reply);
   });
 }
 

@@ -79,7 +79,9 @@ http::rendered_ptr view_response(const remote_reply& reply,
     return nullptr;
   http::mark_remote(reply.status, reply.content_type, *body);
   auto response = response_head(reply);
-  if (!body->empty() || !reply.content_type.empty())
+  if (reply.records)
+    response->records = reply.records;
+  else if (!body->empty() || !reply.content_type.empty())
     response->body = std::make_shared<const std::string>(*std::move(body));
   return response;
 }
@@ -140,6 +142,14 @@ std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
                       : view_response(reply, body_text(old));
   if (!response)
     return std::nullopt;
+  if (reply.save_result)
+    reply.save_result({.status = response->status,
+                       .content_type = response->content_type,
+                       .headers = response->headers,
+                       .body = std::string(body_text(response.get())),
+                       .is_read = reply.is_read,
+                       .source = reply.source,
+                       .records = response->records});
   view_snapshot snapshot;
   bool is_unchanged = old && old->status == response->status &&
                       old->headers == response->headers &&
@@ -162,6 +172,12 @@ std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
           parse_duration(header_of(reply, view_protocol::expiry_header)))
     snapshot.valid_until =
         now + std::clamp<span>(*expiry, {}, std::chrono::years(1));
+  if (const auto& saved = reply.saved) {
+    snapshot.saved_age = reply.source.age;
+    snapshot.stamp = saved->has_acls ? "saved" : view_protocol::no_acls;
+    if (saved->token_lifetime)
+      snapshot.valid_until = now + *saved->token_lifetime;
+  }
   return snapshot;
 }
 

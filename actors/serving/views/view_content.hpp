@@ -45,6 +45,8 @@ struct view_snapshot {
   instant valid_until = instant::max(); // when the ACL token expires
   /// The patches in a row that were for another version of the records.
   int misfits = 0;
+  /// Set if no server has responded, and this is the agent's saved answer.
+  std::optional<span> saved_age;
 
   model::record_set_ptr records() const {
     return content ? content->response()->records : nullptr;

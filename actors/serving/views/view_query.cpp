@@ -155,6 +155,9 @@ std::optional<view_query> view_query_of(const http::request& request,
   view_query query;
   query.mode = *mode;
   query.limits = options->limits;
+  if (options->max_stale > span{} && !is_from_proxy)
+    for (auto* limit : {&query.limits.max_age, &query.limits.stale_if_error})
+      *limit = std::min(*limit, options->max_stale);
   query.index = *mode == view_mode::polled ? 0 : options->index;
   // A subscription validates the view for as long as a query blocks.
   query.limits.must_revalidate &= query.index == 0;

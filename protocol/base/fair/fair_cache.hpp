@@ -88,6 +88,17 @@ public:
       erase(*recent_.back());
   }
 
+  /// Visits the keys and values, the least recently used first.
+  void each(const auto& visit) {
+    for (auto key = recent_.rbegin(); key != recent_.rend(); ++key)
+      visit(**key, entries_.at(**key).value);
+  }
+
+  const Key& oldest() const {
+    PRAETOR_ASSERT(!recent_.empty());
+    return *recent_.back();
+  }
+
   /// The entry to evict next, for an owner that expires idle entries itself.
   const Key& victim() const {
     PRAETOR_ASSERT(!by_cost_.empty());

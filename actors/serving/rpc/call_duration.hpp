@@ -1,0 +1,13 @@
+#pragma once
+
+// Which forwarded requests may rightly take long.
+
+#include "actors/messages/remote.hpp"
+
+namespace praetor::actors {
+
+bool is_subscription(const remote_request& request);
+bool follows_changes(const remote_request& request);
+bool may_take_long(const remote_request& request);
+
+} // namespace praetor::actors

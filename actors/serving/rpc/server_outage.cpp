@@ -1,0 +1,281 @@
+// How a client agent notices that no server responds, or that its servers
+// belong to another cluster, and what then becomes of its requests.
+
+#include "actors/base/log_line.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/outage/status_probe.hpp"
+#include "actors/serving/rpc/server_client.hpp"
+#include "protocol/base/errors.hpp"
+
+namespace praetor::actors {
+namespace {
+
+using agent::service_level;
+
+constexpr job_kind other_cluster_job{
+    .name = "other-cluster",
+    .problem = "The servers are a different cluster than before",
+    .advice = "If the servers have lost their data, restore a backup: praetor "
+              "snapshot restore FILE. If you have replaced them on purpose, "
+              "confirm it: praetor kv put praetor/cluster-confirmed",
+    .grace = {},
+    .expiry = std::chrono::hours(24)};
+
+// The history of a young cluster says little, so it is read often at first.
+constexpr span history_interval_min = std::chrono::milliseconds(500);
+constexpr span history_interval_max = std::chrono::minutes(2);
+constexpr span open_change_interval = std::chrono::seconds(5);
+
+void continue_outage_check(server_client_ptr self);
+
+bool accepts_cluster(server_client_state& state,
+                     const agent::cluster_history& seen) {
+  auto& cluster = state.outage.cluster;
+  const auto known_index = cluster.known().applied;
+  const bool was_open = cluster.has_open_change();
+  const auto verdict = cluster.observe(seen);
+  const bool is_rejected = verdict == agent::cluster_verdict::rejected;
+  const auto* effect = is_rejected
+                           ? "the agent treats the new cluster as an outage"
+                           : "the agent serves the data of the new cluster";
+  if (verdict == agent::cluster_verdict::replaced) {
+    state.saved->clear();
+    state.outage.history_interval = {};
+  }
+  if (!cluster.has_open_change())
+    state.readers->jobs.forget(other_cluster_job);
+  else if (verdict != agent::cluster_verdict::same)
+    state.readers->jobs.fail(other_cluster_job, effect);
+  if (cluster.has_open_change() && !was_open)
+    log::error("agent.client: {}, and {}: known_index={} new_index={}. {}",
+               other_cluster_job.problem, effect, known_index, seen.applied,
+               other_cluster_job.advice);
+  else if (was_open && !cluster.has_open_change())
+    log::info("agent.client: the cluster was restored or confirmed");
+  state.saved->set_history(cluster.known());
+  return !is_rejected;
+}
+
+void plan_history_check(server_client_ptr self) {
+  auto& state = self->state;
+  auto& outage = state.outage;
+  if (outage.history_timer && outage.history_interval > span{})
+    return;
+  if (outage.history_timer)
+    state.time->cancel(*outage.history_timer);
+  outage.history_interval =
+      std::clamp(2 * outage.history_interval, history_interval_min,
+                 outage.cluster.has_open_change() ? open_change_interval
+                                                  : history_interval_max);
+  outage.history_timer =
+      state.time->remind(self, outage.history_interval, at::renew::value);
+}
+
+void on_server_status(server_client_ptr self, const node_id& id,
+                      modify_index known_index, server_status status) {
+  auto& state = self->state;
+  auto& outage = state.outage;
+  const auto& known = outage.cluster.known();
+  // Another server may have reported a later state in the meantime.
+  if (status.history && known.applied != known_index &&
+      status.history->applied < known.applied)
+    status.history.reset();
+  if (status.history ? !accepts_cluster(state, *status.history)
+                     : outage.cluster.is_rejecting())
+    status.level = service_level::none;
+  const auto now = state.time->now();
+  const bool is_best = outage.detector.on_probe(id, status.level, now);
+  auto server =
+      std::ranges::find(state.servers, id, &server_client_state::server::id);
+  if (server != state.servers.end()) {
+    server->proven_until =
+        status.level == service_level::none ? instant{} : now + proof_lifetime;
+    if (is_best)
+      std::rotate(state.servers.begin(), server, state.servers.end());
+  }
+  plan_history_check(self);
+  save_soon(self);
+  continue_outage_check(self);
+  if (is_best)
+    resend_held(self);
+}
+
+void probe_status(server_client_ptr self, const node_id& id) {
+  auto& state = self->state;
+  const auto known_index = state.outage.cluster.known().applied;
+  auto server =
+      std::ranges::find(state.servers, id, &server_client_state::server::id);
+  if (server == state.servers.end()) {
+    state.outage.detector.on_probe(id, service_level::none, state.time->now());
+    return;
+  }
+  auto receiver = caf::actor_cast<rpc_server_actor>(state.carrier->reach(
+      server->address, rpc_server_name, io::priority::bulk));
+  auto probe = make_status_probe(known_index);
+  set_min_index(probe, state.floor.index());
+  request(self, receiver, at::call::value, std::move(probe))
+      .then(
+          [=](const remote_reply& reply) {
+            on_server_status(self, id, known_index, read_server_status(reply));
+          },
+          [=](caf::error&) { on_server_status(self, id, known_index, {}); });
+}
+
+void report_outage(server_client_ptr self) {
+  auto& outage = self->state.outage;
+  const bool is_down = outage.detector.level() == service_level::none;
+  if (std::exchange(outage.is_reported, is_down) == is_down ||
+      outage.cluster.known().applied == 0)
+    return;
+  if (!is_down) {
+    log::info("agent.client: a server responds again");
+    return;
+  }
+  log::warn("agent.client: no server responds{}",
+            self->state.saved->settings().outage.serve_stale
+                ? "; stale reads and DNS get their last answers"
+                : "");
+  save_answers(self);
+}
+
+void release_parked(server_client_ptr self) {
+  auto& state = self->state;
+  const auto now = state.time->now();
+  const bool is_over = state.outage.detector.level() != service_level::none;
+  std::erase_if(state.outage.parked, [&](const auto& entry) {
+    const auto& job = entry.second;
+    if (!is_over && now < job->wait_until)
+      return false;
+    job->until = is_over ? now + state.leader_wait : now;
+    state.held.push_back(job);
+    tick_soon(self);
+    return true;
+  });
+}
+
+void continue_outage_check(server_client_ptr self) {
+  auto& state = self->state;
+  auto& outage = state.outage;
+  agent::outage_detector::surroundings cluster{
+      .agents = state.readers->gossip.lan_members};
+  for (const auto& server : state.servers) {
+    cluster.servers.push_back(server.id);
+    cluster.travel_time = std::max(
+        cluster.travel_time, 3 * state.carrier->round_trip(server.address));
+  }
+  const auto now = state.time->now();
+  if (!state.servers.empty() || now >= outage.join_deadline)
+    if (auto server = outage.detector.advance(cluster, now))
+      probe_status(self, *server);
+  report_outage(self);
+  release_parked(self);
+  if (outage.detector.is_active() && !std::exchange(outage.is_ticking, true))
+    state.time->remind(self, agent::outage_detector::probe_spacing,
+                       at::expire::value);
+}
+
+error outage_error(const server_client_state& state) {
+  if (state.outage.cluster.is_rejecting())
+    return no_reachable_server(
+        "the servers are a different cluster than before; see praetor doctor");
+  return state.servers.empty() ? no_known_server() : unreachable_servers(state);
+}
+
+// Returns false if there is nothing for the request.
+bool answer_or_park(server_client_ptr self,
+                    const server_client_state::job_ptr& job) {
+  auto& state = self->state;
+  const auto now = state.time->now();
+  const auto& request = *job->saved;
+  auto index = state.saved->index_of(request, now);
+  if (!index)
+    return false;
+  if (*index > 0 && *index <= request.index && now < job->wait_until) {
+    state.outage.parked.emplace(job->ticket, job);
+    return true;
+  }
+  return (*index == 0 || *index >= request.index) && job->replay();
+}
+
+} // namespace
+
+void start_outage_checks(server_client_ptr self) {
+  auto& state = self->state;
+  state.outage.detector = agent::outage_detector(state.chance.next());
+  state.outage.cluster = {state.saved->history(),
+                          state.saved->settings().outage.reject_other_cluster};
+  state.outage.join_deadline = state.time->now() + first_join_wait;
+  state.floor.observe(0, state.saved->state_index());
+  save_soon(self);
+}
+
+void check_servers(server_client_ptr self, bool is_news) {
+  auto& state = self->state;
+  auto& detector = state.outage.detector;
+  if (!state.saved || (detector.is_active() && !is_news))
+    return;
+  detector.suspect(state.time->now());
+  continue_outage_check(self);
+}
+
+void on_history_due(server_client_ptr self) {
+  self->state.outage.history_timer.reset();
+  check_servers(self);
+}
+
+void on_outage_tick(server_client_ptr self) {
+  self->state.outage.is_ticking = false;
+  continue_outage_check(self);
+}
+
+bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
+  auto& state = self->state;
+  auto& outage = state.outage;
+  const auto now = state.time->now();
+  const bool is_unproven = !state.servers.empty() &&
+                           outage.cluster.needs_proof() &&
+                           now >= state.servers.front().proven_until;
+  if (state.servers.empty() || is_unproven)
+    check_servers(self, outage.detector.level() != service_level::none);
+  const bool is_down = outage.detector.level() == service_level::none;
+  if (is_down && job->replay && answer_or_park(self, job))
+    return true;
+  // Requests wait out a short outage, such as the restart of a single server.
+  if (is_down && (outage.cluster.is_rejecting() ||
+                  (job->fails_early && now >= outage.detector.outage_start() +
+                                                  state.leader_wait))) {
+    job->give_up(outage_error(state));
+    return true;
+  }
+  const bool awaits_verdict = state.servers.empty() && !is_down &&
+                              job->replay &&
+                              state.saved->index_of(*job->saved, now);
+  if (is_unproven || awaits_verdict)
+    hold(self, job, outage_error(state));
+  return is_unproven || awaits_verdict;
+}
+
+void rescue_slow_requests(server_client_ptr self) {
+  auto& state = self->state;
+  const auto now = state.time->now();
+  std::vector<std::uint64_t> slow;
+  for (const auto& [serial, sent] : state.attempts) {
+    if (now - sent.sent_at < slow_request_time)
+      break;
+    if (sent.request->replay && sent.request->saved->index == 0)
+      slow.push_back(serial);
+  }
+  if (!state.attempts.empty())
+    tick_soon(self);
+  if (!slow.empty() && now >= state.outage.next_slow_check) {
+    state.outage.next_slow_check = now + slow_request_time;
+    check_servers(self);
+  }
+  if (state.outage.detector.level() == service_level::full)
+    return;
+  for (auto serial : slow)
+    if (state.attempts.at(serial).request->replay())
+      state.attempts.erase(serial);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,125 @@
+#include "protocol/agent/cluster_history.hpp"
+#include "protocol/agent/outage_detector.hpp"
+#include "protocol/agent/write_budget.hpp"
+
+#include <doctest/doctest.h>
+
+namespace outage_test {
+
+using namespace praetor;
+using namespace praetor::agent;
+using namespace std::chrono_literals;
+
+cluster_history original() {
+  return {.applied = 100, .servers = {{1, 5}, {2, 6}}};
+}
+
+cluster_verdict verdict_on(const cluster_history& seen) {
+  return cluster_memory(original(), false).observe(seen);
+}
+
+TEST_CASE("only a contradiction makes a cluster another one") {
+  using enum cluster_verdict;
+  CHECK(verdict_on(original()) == same);
+  CHECK(verdict_on({.applied = 900, .servers = {{3, 101}, {4, 800}}}) == same);
+  CHECK(verdict_on({.applied = 9, .is_restored = true}) == same);
+  CHECK(verdict_on({.applied = 9, .servers = original().servers}) == replaced);
+  CHECK(verdict_on({.applied = 900, .servers = {{3, 5}}}) == replaced);
+  CHECK(cluster_memory({}, true).observe(original()) == same);
+  CHECK(cluster_memory({.applied = 9, .is_restored = true}, false)
+            .observe(original()) == replaced);
+}
+
+TEST_CASE("a rejected cluster stays so when it overtakes the known one") {
+  cluster_memory memory(original(), true);
+  cluster_history empty{.applied = 9, .servers = {{1, 5}}};
+  CHECK(memory.observe(empty) == cluster_verdict::rejected);
+  empty.applied = 900;
+  CHECK(memory.observe(empty) == cluster_verdict::rejected);
+  SUBCASE("until it is confirmed") {
+    empty.is_confirmed = true;
+  }
+  SUBCASE("or restored") {
+    empty.is_restored = true;
+  }
+  SUBCASE("or the former servers return") {
+    empty = original();
+  }
+  CHECK(memory.observe(empty) != cluster_verdict::rejected);
+  CHECK(!memory.has_open_change());
+}
+
+TEST_CASE("an accepted change stays open until the former cluster returns") {
+  cluster_memory memory(original(), false);
+  memory.observe({.applied = 9, .servers = {{3, 5}}});
+  memory.observe({.applied = 900, .servers = {{3, 800}}});
+  CHECK(memory.has_open_change());
+  CHECK(memory.observe(original()) == cluster_verdict::replaced);
+  CHECK(!memory.has_open_change());
+}
+
+struct probing {
+  outage_detector detector;
+  outage_detector::surroundings cluster{{"a", "b", "c"}};
+  instant now{};
+
+  /// Returns the number of probes. Only the server "b" may respond.
+  int pass(span time, std::optional<service_level> response) {
+    int probes = 0;
+    for (auto end = now + time; now < end; now += 100ms)
+      if (auto server = detector.advance(cluster, now)) {
+        ++probes;
+        if (response && server == "b")
+          detector.on_probe(*server, *response, now);
+      }
+    return probes;
+  }
+};
+
+TEST_CASE_FIXTURE(probing, "one silent server is no outage") {
+  CHECK(pass(5s, {}) == 0);
+  detector.suspect(now);
+  CHECK(pass(5s, service_level::full) == 2);
+  CHECK(detector.level() == service_level::full);
+  CHECK(!detector.is_active());
+}
+
+TEST_CASE_FIXTURE(probing, "silent servers are an outage, until one responds") {
+  detector.suspect(now);
+  CHECK(pass(1s, {}) == 3);
+  CHECK(detector.level() == service_level::none);
+  CHECK(pass(5s, {}) == 0);
+  CHECK(detector.on_probe("c", service_level::full, now));
+  CHECK(detector.level() == service_level::full);
+}
+
+TEST_CASE_FIXTURE(probing, "a server without a leader is never an outage") {
+  detector.suspect(now);
+  pass(1s, service_level::stale_reads);
+  for (int step = 0; step < 100; ++step) {
+    pass(100ms, service_level::stale_reads);
+    REQUIRE(detector.level() == service_level::stale_reads);
+  }
+}
+
+TEST_CASE_FIXTURE(probing, "a large fleet probes less often") {
+  cluster = {.servers = {"b"}, .agents = 5000};
+  detector.suspect(now);
+  CHECK(pass(60s, service_level::none) < 25);
+}
+
+TEST_CASE("even urgent writes stay within the average rate") {
+  for (const std::size_t size : {1U << 10, 30U << 20}) {
+    write_budget budget;
+    std::size_t charged = 0;
+    for (instant now{}; now < instant(24h); now += 1s)
+      if (budget.allows(now, true)) {
+        budget.charge(size, now);
+        charged += std::max(size, write_budget::write_bytes_min);
+      }
+    CHECK(charged / 86400 >= write_budget::bytes_per_second);
+    CHECK(charged / 86400 < write_budget::bytes_per_second * 21 / 20);
+  }
+}
+
+} // namespace outage_test
