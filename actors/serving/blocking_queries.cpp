@@ -7,6 +7,7 @@
 #include "actors/serving/home.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/migration/migration.hpp"
+#include "protocol/model/query_descriptor.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/kv/key_reads.hpp"
 
@@ -148,6 +149,12 @@ http::rendered_ptr with_known_index(blocking_queries_ptr self,
   return repeated;
 }
 
+std::size_t result_hash_of(const http::rendered_ptr& response) {
+  return response && response->status == 200 && response->body
+             ? std::hash<std::string>()(*response->body)
+             : 0;
+}
+
 // Answers one who waits no longer.
 void tell(blocking_queries_ptr self, const watcher_actor& who,
           std::uint64_t number,
@@ -252,6 +259,12 @@ void tell_next(blocking_queries_ptr self) {
     return;
   }
   auto answer = one->answer;
+  if (auto& waiting = found->second;
+      waiting.result_hash != 0 &&
+      waiting.result_hash == result_hash_of(answer)) {
+    waiting.seen = one->index;
+    return;
+  }
   auto to = take(state, one, found->first, answer->index);
   self->send(to.who, at::watch::value, watch_answer{to.number, answer});
 }
@@ -410,6 +423,9 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   slot->watchers.emplace(
       ticket, watcher{asked.who, asked.number, wanted.options.index, timer,
                       asked.client, wanted.options.has_sole_index});
+  if (has_trait(wanted.query, model::query_trait::compared))
+    slot->watchers.at(ticket).result_hash = result_hash_of(
+        state.readers->answer(wanted, *newest, [&] { return slot->client; }));
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;
@@ -435,26 +451,6 @@ void on_unwatch(blocking_queries_ptr self, const watcher_actor& who,
     return;
   auto ticket = found->second;
   take(self->state, self->state.tickets.at(ticket), ticket);
-}
-
-watcher_list list_watchers(const blocking_queries_state& state,
-                           const http::agent::list_watchers& of) {
-  auto concerns = [&](const http::read_action& asked) {
-    return of.is_service ? model::reads_service(asked.query, of.name)
-                         : model::reads_key(asked.query, of.name);
-  };
-  watcher_list out;
-  for (auto* each : state.everybody)
-    if (concerns(*each->asked))
-      for (auto& [ticket, one] : each->watchers) {
-        if (out.all.size() == watchers_listed_max)
-          return out;
-        out.all.push_back({one.client, each->asked, one.seen, {}});
-      }
-  for (auto& one : state.gone)
-    if (concerns(*one.asked))
-      out.all.push_back(one);
-  return out;
 }
 
 } // namespace

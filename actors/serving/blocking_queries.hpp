@@ -32,6 +32,7 @@ struct blocking_queries_state {
     timer_id timer;
     waiting_client_ptr client;
     bool has_sole_index = false; // see `read_options`
+    std::size_t result_hash = 0; // see `query_trait::compared`; 0: unknown
   };
   struct group {
     std::uint64_t serial = 0;
@@ -92,6 +93,9 @@ struct blocking_queries_state {
 
 using blocking_queries_ptr =
     io::pinned_ptr<blocking_queries_actor, blocking_queries_state>;
+
+watcher_list list_watchers(const blocking_queries_state& state,
+                           const http::agent::list_watchers& of);
 
 blocking_queries_actor::behavior_type
 blocking_queries(blocking_queries_ptr self, response_cache* readers,

@@ -265,6 +265,7 @@ query_descriptor descriptor_of(query_kind kind) {
     return {homed | coarse_index, on<node_sessions>, no_filter, session_rules,
             anyone};
   case query_kind::prepared_get:
+    return {compared, on<all_queries>, no_filter, token, anyone};
   case query_kind::prepared_list:
     return {none, on<all_queries>, no_filter, token, anyone};
   case query_kind::node_dump:
@@ -288,6 +289,7 @@ query_descriptor descriptor_of(query_kind kind) {
     return {coarse_index, on<node_coordinates>, no_filter, token,
             needs_named<resource::node>};
   case query_kind::acl_record:
+    return {compared, on<acl>, no_filter, token, authorize_acl};
   case query_kind::acl_list:
     return {none, on<acl>, no_filter, token, authorize_acl};
   case query_kind::config_entry:
@@ -295,13 +297,13 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::config_entries:
     return {coarse_index, on_entries, no_filter, token, anyone};
   case query_kind::gateway_services:
-    return {none, on<gateways, wildcard_links>, no_filter, token,
+    return {compared, on<gateways, wildcard_links>, no_filter, token,
             needs_named<resource::service>};
   case query_kind::gateway_dump:
     return {none, on<gateways, all_nodes, all_services, all_checks>, no_filter,
             token, authorize_gateway_dump};
   case query_kind::intention:
-    return {none, on<intentions>, no_filter, token, anyone};
+    return {compared, on<intentions>, no_filter, token, anyone};
   case query_kind::intentions:
     return {none, on<intentions>, record_kind::intention, token,
             authorize_intentions};
@@ -309,10 +311,10 @@ query_descriptor descriptor_of(query_kind kind) {
     return {cacheable | coarse_index, on_matches, no_filter, token,
             authorize_match};
   case query_kind::intention_upstreams:
-    return {none, on<all_config, intentions, all_virtual_ips>, no_filter, token,
-            needs_named<resource::service>};
+    return {compared, on<all_config, intentions, all_virtual_ips>, no_filter,
+            token, needs_named<resource::service>};
   case query_kind::discovery_chain:
-    return {cacheable, on_chain, no_filter, token,
+    return {cacheable | compared, on_chain, no_filter, token,
             needs_named<resource::service>};
   case query_kind::mesh_authority:
     return {cacheable, on<authority>, no_filter, token, authorize_ca};
@@ -323,7 +325,7 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::peerings:
     return {none, on<peerings>, no_filter, token, anyone};
   case query_kind::mesh_peers:
-    return {none, on_mesh_peers, no_filter, token, authorize_mesh_peers};
+    return {compared, on_mesh_peers, no_filter, token, authorize_mesh_peers};
   case query_kind::imported_upstreams:
     return {none, on<all_virtual_ips>, no_filter, token,
             needs_any_service_write};

@@ -49,6 +49,29 @@ def other_node(binary, home):
         check(index_of(agent, path, index, "5m") > index, path)
 
 
+@test("a discovery chain waits through the entries of other services")
+def chain(binary):
+    def resolve(name, timeout):
+        server.put("/v1/config", {"Kind": "service-resolver", "Name": name,
+                                  "ConnectTimeout": timeout})
+
+    def is_waiting():
+        return any(gauge["Name"].endswith("queries_blocking") and gauge["Value"]
+                   for gauge in server.get("/v1/agent/metrics")["Gauges"])
+
+    server = Node(binary).start()
+    path = "/v1/discovery-chain/web"
+    server.get("/v1/agent/connect/ca/leaf/web")  # the chain names the CA
+    resolve("web", "1s")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        watcher = pool.submit(server.http, "GET",
+                              f"{path}?index={index_of(server, path)}")
+        until("the query waits", is_waiting)
+        for name in "api", "db", "web":
+            resolve(name, "77s")
+        check("1m17s" in watcher.result().text, "the wait ended too early")
+
+
 @test("clients that share a wait never get an index below their own")
 def shared(binary, home):
     server, agent = start(binary, home)

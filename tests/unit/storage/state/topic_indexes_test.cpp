@@ -143,7 +143,8 @@ row row_of(query_kind kind) {
   case mesh_peers:
   case imported_upstreams:
     return {""};
-  // The rest watch whole tables, even if they return only a part.
+  // The rest watch whole tables, even if they return only a part. Those
+  // with `query_trait::compared` then compare their results.
   case node_dump:
   case service_dump:
   case failures:
