@@ -2,6 +2,8 @@
 
 #include "dns/query.hpp"
 #include "dns/records.hpp"
+#include "dns/recursion.hpp"
+#include "dns/wire.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/base/strings.hpp"
@@ -49,9 +51,17 @@ std::string question_key(std::string_view query) {
   return key;
 }
 
-bool has_answers(std::string_view response) {
-  return response.size() >= header_size &&
-         (response[6] != 0 || response[7] != 0);
+std::size_t sample_size(std::string_view query, transport via,
+                        const settings& rules) {
+  constexpr int usual_limit = 3; // a higher one may not fit into the packet
+  if (via != transport::udp || udp_reply_size_max(query) > plain_udp_size_max)
+    return 0;
+  return static_cast<std::size_t>(
+      std::clamp(rules.udp_answer_limit, 1, usual_limit));
+}
+
+std::size_t answer_count(std::string_view response) {
+  return response.size() < header_size ? 0 : u16_at(response, 6);
 }
 
 std::string replay(std::string_view query, transport via, const settings& rules,

@@ -10,7 +10,12 @@ namespace praetor::dns {
 /// malformed.
 std::string question_key(std::string_view query);
 
-bool has_answers(std::string_view response);
+/// The most instances in a response to the query; 0 if only its size is
+/// limited.
+std::size_t sample_size(std::string_view query, transport via,
+                        const settings& rules);
+
+std::size_t answer_count(std::string_view response);
 
 /// Adapts the response to the query's ID, spelling, options and size limit, and
 /// shuffles the instances of a service. Empty if either is malformed.

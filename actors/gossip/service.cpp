@@ -414,7 +414,7 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->wanted.addresses = join_addresses(join.retry_join, default_lan_port);
   // Set by `migrate host`, which leaves Consul's configuration files unchanged.
   if (const auto* retries = std::getenv("PRAETOR_RETRY_START_JOIN");
-      retries && std::string_view(retries) == "1")
+      outlives_servers || (retries && std::string_view(retries) == "1"))
     for (const auto& address : std::exchange(parts->wanted.at_start, {}))
       parts->wanted.addresses.push_back(address);
   parts->wanted.retry_max = join.retry_interval;

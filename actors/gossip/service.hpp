@@ -24,6 +24,8 @@ struct gossip_service {
   bool encrypts = false;
   /// Whether an earlier run has left a Raft log here. To be set before `open`.
   bool has_history = false;
+  /// A client agent that knows its cluster keeps running if `-join` fails.
+  bool outlives_servers = false;
   std::function<void()> on_failure; // called when no address that must answer
                                     // does
   /// Of a client that gets its certificate from servers: is told of them

@@ -111,8 +111,11 @@ public:
     return instant(span(last_contact_.load(std::memory_order_relaxed)));
   }
   /// When this server's state was last known to be current: at its last contact
-  /// with a leader, or at the end of its own latest lease.
+  /// with a leader, or at the end of its own latest lease. After a restart that
+  /// is unknown, and the steady clock may have just started with the host.
   instant last_current() const {
+    if (recovered_index_ > 0 && !had_leader())
+      return instant{} - std::chrono::days(30);
     instant lease_end(span(last_lease_end_.load(std::memory_order_relaxed)));
     return std::max(last_contact(), lease_end);
   }

@@ -47,7 +47,10 @@ void node::parts::spawn_client() {
   if (!config.dev_mode) {
     last_answers = std::make_shared<answer_file>(
         made->saved, make_own_disk(), config.data_dir, read_host_time);
-    last_answers->load();
+    const bool was_discarded = !last_answers->load();
+    gossip.outlives_servers =
+        config.outage.serve_stale &&
+        (was_discarded || made->saved->history().applied > 0);
     made->writer = spawn_answer_writer(system, last_answers);
   }
   core.cluster = io::spawn_main(system, on, server_client, std::move(made));

@@ -90,8 +90,11 @@ bool is_resolved(const serving_parts& with, const std::string& token) {
 template <class Action>
 void read(const open_request& to, const serving_parts& with, Action&& asked) {
   with.count_request(request_counter::query);
-  if (exceeds_max_stale(with, asked.options))
+  if (exceeds_max_stale(with, asked.options)) {
     asked.options.level = http::consistency::leader;
+    asked.options.is_cache_hit = false;
+    asked.options.limits = {.must_revalidate = true};
+  }
   // The usual read allocates nothing on its way.
   if (is_fresh(with, asked.options) && is_resolved(with, asked.options.token))
     return answer_here(to, with, std::move(asked));

@@ -30,6 +30,8 @@ void describe_replica(const serving_parts& with,
       options.is_cache_hit ||
       (source.age > span{} && options.limits.accepts_after_error(source.age));
   source.cache = is_hit ? http::cache_use::hit : http::cache_use::miss;
+  if (is_hit && source.age > span{})
+    source.mark_outdated(source.age);
 }
 
 } // namespace

@@ -10,10 +10,26 @@ bool lists_server(const cluster_history& history,
   return std::ranges::count(history.servers, server) > 0;
 }
 
+bool shares_server(const cluster_history& first,
+                   const cluster_history& second) {
+  return std::ranges::any_of(first.servers, [&](const auto& server) {
+    return lists_server(second, server);
+  });
+}
+
+// A recovery from a server that was behind loses the end of the log. A new
+// cluster with the same node IDs has lost nearly all of it.
+bool looks_recovered(const cluster_history& known,
+                     const cluster_history& seen) {
+  constexpr modify_index founding_index_max = 32;
+  return shares_server(known, seen) &&
+         seen.applied > std::max(founding_index_max, known.applied / 2);
+}
+
 // A restore rewrites the history on purpose. Otherwise, a record that is older
 // than the known state must have been part of it.
 bool contradicts(const cluster_history& known, const cluster_history& seen) {
-  if (seen.is_restored)
+  if (seen.is_restored || (!known.is_restored && looks_recovered(known, seen)))
     return false;
   if (known.is_restored || seen.applied < known.applied)
     return true;
@@ -49,11 +65,9 @@ std::optional<cluster_history> read_history(byte_reader& input) {
 
 cluster_verdict cluster_memory::observe(const cluster_history& seen) {
   // The contradiction disappears when the new cluster overtakes the known one.
-  const bool was_rejected =
-      rejected_ && !seen.is_restored && !contradicts(*rejected_, seen) &&
-      std::ranges::any_of(seen.servers, [&](const auto& server) {
-        return lists_server(*rejected_, server);
-      });
+  const bool was_rejected = rejected_ && !seen.is_restored &&
+                            !contradicts(*rejected_, seen) &&
+                            shares_server(*rejected_, seen);
   const bool is_other = was_rejected || contradicts(known_, seen);
   if (is_other && rejects_others_ && !seen.is_confirmed) {
     rejected_ = seen;

@@ -133,6 +133,7 @@ def restart(binary, home):
     (_, app), (accessor, deleted) = new_token(server), new_token(server)
     for token in app, deleted:
         client.get(f"{DB}?cached", headers=token)
+        client.get("/v1/agent/members", headers=token)
     server.http("DELETE", f"/v1/acl/token/{accessor}", headers=AS_ROOT).ok()
     equal(status(client, "/v1/catalog/nodes", deleted), 403)
     client.put("/v1/agent/service/register",
@@ -147,8 +148,10 @@ def restart(binary, home):
           lambda: file.exists() and b"db1\x04node" in file.read_bytes())
     for secret in app["X-Consul-Token"], "PRIVATE KEY", "/v1/kv/":
         check(secret.encode() not in file.read_bytes(), f"{secret} is on disk")
+    equal(status(client, "/v1/agent/members", deleted), 403)
     equal(file.stat().st_mode & 0o77, 0)
     client.kill()
+    client.flags.append(f"-join={server.address}")
     relaunch(client)
     for path in f"{DB}?cached", f"{DB}?stale", f"{DB}?stale&index=1":
         response = client.http("GET", path, headers=app).ok()
@@ -188,6 +191,15 @@ def no_quorum(binary, home):
         equal(agent.dns("db.service.consul").data("A"), [ADDRESS])
     equal(status(survivor, "/v1/kv/mode?stale", AS_ROOT), 200)
     equal(status(survivor, "/v1/kv/mode?stale&max_stale=1ms", AS_ROOT), 500)
+    equal(status(survivor, f"{DB}?cached&max_stale=1ms", AS_ROOT), 500)
+    client.put("/v1/agent/service/register", {"Name": "db"}, headers=unused)
+    check("Syncing service" not in client.log(), "it waited for a leader")
+    survivor.stop()
+    relaunch(survivor)
+    equal(status(survivor, "/v1/kv/mode?max_stale=700h", AS_ROOT), 500)
+    leader.launch()
+    until("the registration is synced", lambda: "worker" in client.http(
+        "GET", DB, headers=AS_ROOT).text)
 
 
 def replace_server(binary, home, **config):

@@ -49,18 +49,19 @@ status answer_file::decode(std::string_view bytes) {
                           now.steady - time_between(saved_at, now));
 }
 
-void answer_file::load() {
+bool answer_file::load() {
   const auto path = directory_ + "/" + answer_file_name;
   (void)disk_->remove(path + ".new"); // a crash may have left secrets in it
   auto bytes = disk_->read_all(path, answer_file_bytes_max);
   if (!bytes && bytes.failure().code == errc::not_found)
-    return;
+    return true;
   auto loaded = bytes ? decode(*bytes) : bytes.failure();
   if (loaded)
-    return;
+    return true;
   log::warn("agent.client: discarding the saved answers: file={} error=\"{}\"",
             path, loaded.failure().text);
   (void)disk_->remove(path); // otherwise the next write replaces it
+  return false;
 }
 
 result<std::size_t> answer_file::save() {

@@ -32,7 +32,8 @@ public:
               std::function<host_time()> read_time);
 
   /// Logs and removes a file that is damaged or belongs to another agent.
-  void load();
+  /// Returns false in that case.
+  bool load();
   /// Returns the size of the file.
   result<std::size_t> save();
 

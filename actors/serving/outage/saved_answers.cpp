@@ -30,7 +30,7 @@ bool has_same_shape(const remote_reply& saved, const remote_reply& reply) {
 client_id share_of(const saved_request& request, const remote_reply& reply) {
   const bool is_negative =
       request.is_dns
-          ? !dns::has_answers(reply.body)
+          ? dns::answer_count(reply.body) == 0
           : reply.status != 200 || (!reply.records && reply.body.size() <= 5);
   const unsigned kind = (is_negative ? 1U : 0U) | (request.is_dns ? 2U : 0U) |
                         (request.has_key_values ? 4U : 0U);
@@ -66,9 +66,11 @@ const std::string& saved_answers::digest_of(const std::string& token) {
 }
 
 const std::string& saved_answers::key_of(const std::string& digest,
-                                         const saved_request& request) {
+                                         const saved_request& request,
+                                         bool is_sample) {
+  const auto* dns_kind = is_sample ? "s" : "d";
   return key_buffer_.assign(digest)
-      .append(request.is_dns ? "d" : "h")
+      .append(request.is_dns ? dns_kind : "h")
       .append(request.key);
 }
 
@@ -122,9 +124,15 @@ void saved_answers::put(const saved_request& request, const remote_reply& reply,
   }
   if (token && origin.grant)
     apply_grant(*token, *origin.grant, origin.received_at);
-  const auto& key = key_of(digest, request);
+  // A sample of three instances must not replace a load balancer's whole pool.
+  const bool is_sample = request.sample_size > 0 &&
+                         dns::answer_count(reply.body) >= request.sample_size;
+  if (request.is_dns && !is_sample)
+    erase(key_of(digest, request, true));
+  const auto& key = key_of(digest, request, is_sample);
   if (!is_answer) {
-    if (reply.status == 403 || is_query_not_found(reply.body))
+    if ((reply.status == 403 && !origin.grant) ||
+        is_query_not_found(reply.body))
       erase(key);
     return;
   }
@@ -239,7 +247,20 @@ saved_answers::entry* saved_answers::find_entry(const saved_request& request,
                                                 instant now) {
   const auto& digest = digest_of(request.token);
   const auto* token = tokens_.find(digest);
-  auto* saved = entries_.find(key_of(digest, request));
+  auto* saved = entries_.find(key_of(digest, request, request.sample_size > 0));
+  if (!saved && request.is_dns)
+    saved = entries_.find(key_of(digest, request, request.sample_size == 0));
+  // Without a response, the agent would extend the outdated rules in its cache.
+  if (token && saved && saved->generation != token->generation &&
+      request.resolves_token) {
+    saved->generation = token->generation;
+    saved->reply.status = 403;
+    saved->reply.body =
+        token->rights == token_grant::revoked
+            ? token_not_found().text
+            : permission_denied("the token has changed, and no server responds")
+                  .text;
+  }
   if (!token || !saved || saved->generation != token->generation ||
       now >= token->valid_until || now - saved->confirmed_at > request.max_age)
     return nullptr;

@@ -112,7 +112,7 @@ private:
 
   const std::string& digest_of(const std::string& token);
   const std::string& key_of(const std::string& digest,
-                            const saved_request& request);
+                            const saved_request& request, bool is_sample);
   void apply_grant(token_record& token, const token_grant& grant, instant now);
   /// Returns null if the response does not fit.
   entry* update(const std::string& key, entry* saved,

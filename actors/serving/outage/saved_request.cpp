@@ -55,6 +55,7 @@ std::optional<saved_request> saved_request_of(const remote_request& request,
       .token = std::string(forwarded_header(request, "X-Consul-Token")),
       .client = claimed_client(request),
       .has_key_values = policy.body == http::body_class::value,
+      .resolves_token = policy.has(http::trait::needs_acls),
       .wait = saved_wait_default};
   http::query_pairs parameters;
   if (mark != std::string_view::npos)
@@ -93,6 +94,8 @@ std::optional<saved_request> saved_request_of(const remote_question& question) {
                        .token = question.token,
                        .client = question.client,
                        .is_dns = true,
+                       .sample_size = dns::sample_size(
+                           question.packet, question.via, question.rules),
                        .max_age = question.saved_age_max};
 }
 

@@ -12,7 +12,9 @@ struct saved_request {
   std::string token;
   client_id client{};
   bool is_dns = false;
+  std::size_t sample_size = 0; // see `dns::sample_size`
   bool has_key_values = false;
+  bool resolves_token = false;
   /// The oldest response that it accepts; negative: none.
   span max_age = span::min();
   modify_index index = 0; // of a blocking query

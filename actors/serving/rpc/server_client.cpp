@@ -275,7 +275,9 @@ caf::typed_response_promise<error> sync(server_client_ptr self,
 }
 
 void tell(server_client_ptr self, const leadership_listener_actor& who) {
-  self->send(who, at::lead::value, !self->state.servers.empty());
+  self->send(who, at::lead::value,
+             !self->state.servers.empty() &&
+                 !self->state.outage.suspends_syncs);
 }
 
 void on_server_list(server_client_ptr self, const server_list& known) {
@@ -296,8 +298,7 @@ void on_server_list(server_client_ptr self, const server_list& known) {
     now.peer_addresses.push_back(one.address);
   state.readers->raft.set_leadership(std::move(now));
   if (before.empty() != state.servers.empty())
-    for (auto& one : state.listeners)
-      tell(self, one);
+    notify_listeners(self);
   shuffle(state);
   if (has_new_server)
     state.outage.detector.on_new_servers(state.time->now());
@@ -333,6 +334,11 @@ void begin_job(server_client_ptr self, bool changes_nothing,
   one->send = std::move(how);
   one->give_up = std::move(give_up);
   send(self, one);
+}
+
+void notify_listeners(server_client_ptr self) {
+  for (auto& listener : self->state.listeners)
+    tell(self, listener);
 }
 
 void resend_held(server_client_ptr self) {

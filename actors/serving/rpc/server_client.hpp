@@ -135,6 +135,8 @@ struct server_client_state : server_client_parts {
     agent::outage_detector detector;
     bool is_ticking = false;
     bool is_reported = false;
+    std::optional<instant> leaderless_since;
+    bool suspends_syncs = false;
     instant join_deadline{};
     instant next_slow_check{};
     /// Blocking queries that wait for the end of the outage, by ticket.
@@ -185,6 +187,8 @@ server_client(server_client_ptr self,
 // -- server_client.cpp, for server_failover.cpp
 
 void tick_soon(server_client_ptr self);
+/// Informs anti-entropy whether its writes can succeed.
+void notify_listeners(server_client_ptr self);
 void resend_held(server_client_ptr self);
 /// Returns true if the request continues a snapshot transfer. If its server is
 /// in this datacenter, it becomes the first one.

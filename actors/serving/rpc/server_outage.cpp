@@ -42,10 +42,13 @@ bool accepts_cluster(server_client_state& state,
     state.saved->clear();
     state.outage.history_interval = {};
   }
+  auto job = other_cluster_job;
+  if (is_rejected)
+    job.level = health::severity::error;
   if (!cluster.has_open_change())
     state.readers->jobs.forget(other_cluster_job);
   else if (verdict != agent::cluster_verdict::same)
-    state.readers->jobs.fail(other_cluster_job, effect);
+    state.readers->jobs.fail(job, effect);
   if (cluster.has_open_change() && !was_open)
     log::error("agent.client: {}, and {}: known_index={} new_index={}. {}",
                other_cluster_job.problem, effect, known_index, seen.applied,
@@ -138,6 +141,22 @@ void report_outage(server_client_ptr self) {
   save_answers(self);
 }
 
+// A registration waits for its sync, which would wait for a leader in vain.
+void suspend_futile_syncs(server_client_ptr self) {
+  constexpr span election_time = std::chrono::seconds(2);
+  auto& outage = self->state.outage;
+  const auto now = self->state.time->now();
+  auto& since = outage.leaderless_since;
+  if (outage.detector.level() == service_level::full ||
+      outage.cluster.known().applied == 0)
+    since.reset();
+  else if (!since)
+    since = now;
+  const bool is_futile = since && now - *since >= election_time;
+  if (std::exchange(outage.suspends_syncs, is_futile) != is_futile)
+    notify_listeners(self);
+}
+
 void release_parked(server_client_ptr self) {
   auto& state = self->state;
   const auto now = state.time->now();
@@ -168,6 +187,7 @@ void continue_outage_check(server_client_ptr self) {
     if (auto server = outage.detector.advance(cluster, now))
       probe_status(self, *server);
   report_outage(self);
+  suspend_futile_syncs(self);
   release_parked(self);
   if (outage.detector.is_active() && !std::exchange(outage.is_ticking, true))
     state.time->remind(self, agent::outage_detector::probe_spacing,
@@ -177,7 +197,7 @@ void continue_outage_check(server_client_ptr self) {
 error outage_error(const server_client_state& state) {
   if (state.outage.cluster.is_rejecting())
     return no_reachable_server(
-        "the servers are a different cluster than before; see praetor doctor");
+        "the servers are a different cluster than before");
   return state.servers.empty() ? no_known_server() : unreachable_servers(state);
 }
 

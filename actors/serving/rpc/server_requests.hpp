@@ -41,8 +41,10 @@ void ask_first_server(server_client_ptr self,
           [=, done = std::move(done)](const Reply& reply) mutable {
             if (!settle_attempt(self->state, serial))
               return;
-            if (lacks_leader(reply))
+            if (lacks_leader(reply)) {
               demote(self, id);
+              check_servers(self);
+            }
             done(reply);
           },
           [=](caf::error& cause) {

@@ -21,6 +21,7 @@ cluster_verdict verdict_on(const cluster_history& seen) {
 TEST_CASE("only a contradiction makes a cluster another one") {
   using enum cluster_verdict;
   CHECK(verdict_on(original()) == same);
+  CHECK(verdict_on({.applied = 80, .servers = {{1, 5}, {3, 79}}}) == same);
   CHECK(verdict_on({.applied = 900, .servers = {{3, 101}, {4, 800}}}) == same);
   CHECK(verdict_on({.applied = 9, .is_restored = true}) == same);
   CHECK(verdict_on({.applied = 9, .servers = original().servers}) == replaced);

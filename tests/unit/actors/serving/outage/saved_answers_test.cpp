@@ -191,6 +191,15 @@ TEST_CASE_FIXTURE(host,
                               .saved_age_max = 1h};
   const auto request = saved_request_of(query).value_or(saved_request());
   prng chance{1};
+  auto over_tcp = query;
+  over_tcp.via = dns::transport::tcp;
+  const auto pool = saved_request_of(over_tcp).value_or(saved_request());
+  answers->put(
+      pool,
+      {.status = 200,
+       .body =
+           dns::answer(query.packet, over_tcp.via, {}, catalog, chance).bytes},
+      {now});
   for (int i = 0; i < 200; ++i)
     answers->put(
         request,
@@ -203,6 +212,9 @@ TEST_CASE_FIXTURE(host,
     auto packet = answers->replay(request, query, now, chance);
     ++first_hosts[dns::addresses_in(packet).at(0).bytes[3]];
   }
+  CHECK(
+      dns::addresses_in(answers->replay(pool, over_tcp, now, chance)).size() ==
+      10);
   CHECK(first_hosts.size() == 3);
   for (auto counted : first_hosts)
     CHECK(counted.second < 60);
