@@ -114,8 +114,10 @@ remote_question forwarded_query(const dns_responder_state& state,
   remote_question query{*question.packet, question.via, rules,
                         std::move(token)};
   query.client = question.client;
-  if (state.help.freshness)
-    query.saved_age_max = state.help.freshness->saved_age_max();
+  if (const auto& freshness = state.help.freshness) {
+    query.saved_age_max = freshness->saved_age_max();
+    query.uses_cache = freshness->use_cache;
+  }
   if (state.forwards.used() >= backlog_min)
     set_dns_client(query, question.client);
   return query;

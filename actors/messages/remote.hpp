@@ -176,12 +176,14 @@ struct remote_question {
   std::string token; // the ACL token
   // For the saved answers of a client agent; not transmitted.
   span saved_age_max = span::min();
+  bool uses_cache = false; // then any failure gets the saved answer
   client_id client{};
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_question& x) {
-  auto& [packet, via, rules, token, local_saved_age_max, local_client] = x;
+  auto& [packet, via, rules, token, local_saved_age_max, local_uses_cache,
+         local_client] = x;
   return f(packet, via, rules, token);
 }
 

@@ -112,6 +112,16 @@ def failures(binary, home):
         equal(agent.dns("db.service.consul").code, SERVFAIL)
 
 
+@test("with use_cache, DNS gives its last answer beyond limits.rpc_rate")
+def rate_limited(binary, home):
+    client = start_client(binary, home, start_server(binary, home),
+                          dns_config={"use_cache": True},
+                          limits={"rpc_rate": 1, "rpc_max_burst": 500})
+    for _ in range(1000):
+        equal(client.dns("1.0.9.127.in-addr.arpa", "PTR").data("PTR"),
+              ["db1.node.dc1.consul."])
+
+
 @test("a stale blocking query waits through an outage")
 def blocking(binary, home):
     server = start_server(binary, home)

@@ -24,6 +24,8 @@ void send_question(server_client_ptr self,
       job->until = std::min(job->until, now + refused_dns_wait);
       return hold_refused(self, job, no_leader());
     }
+    if (reply.bytes.empty())
+      return job->give_up(no_reachable_server({}));
     if (query.saved)
       remember_packet(self, *query.saved, reply.bytes,
                       {.received_at = now,
@@ -63,7 +65,10 @@ forward_question(server_client_ptr self, remote_question question) {
       [=](const server_client_state::job_ptr& sent) {
         send_question(self, sent, *owner);
       },
-      [&query](const error&) { query.promise.deliver(remote_packet{}); },
+      [&query, &replay = job->replay](const error&) {
+        if (!query.question.uses_cache || !replay || !replay())
+          query.promise.deliver(remote_packet{});
+      },
       client_at("dns"), true, job);
   return promise;
 }
