@@ -88,8 +88,7 @@ std::string replay(std::string_view query, transport via, const settings& rules,
                           kind == asked::kind::ingress;
   if (is_service &&
       std::ranges::count(answers, type::cname, &record::type) == 0)
-    for (auto left = answers.size(); left > 1; --left)
-      std::swap(answers[left - 1], answers[chance.below(left)]);
+    chance.shuffle(answers);
   message.recursion_available = rules.has_recursors;
   message.extension = question.extension;
   fit(message, via, rules, is_service || kind == asked::kind::prepared);

@@ -342,23 +342,6 @@ void take_packet(dns_responder_state& state, const dns_question& question,
     relay_response(state, question, reply);
 }
 
-void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
-                const dns_question& question) {
-  auto& state = self->state;
-  auto lease = acquire_forward(state, question);
-  if (!lease)
-    return send_failure(state, question);
-  state.has_forwarded = true;
-  request(self, by, at::resolve::value,
-          forwarded_query(state, question, *state.rules,
-                          token_for(state, question)))
-      .then(
-          [self, question, lease](const remote_packet& given) {
-            take_packet(self->state, question, given.bytes);
-          },
-          [=](caf::error&) { take_packet(self->state, question, {}); });
-}
-
 // Whether the state here may be older than the settings allow.
 bool is_too_old(const dns_responder_state& state, const held_state& now,
                 bool can_serve_stale) {
@@ -455,6 +438,23 @@ void on_question(dns_responder_ptr self, const dns_question& question) {
 }
 
 } // namespace
+
+void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
+                const dns_question& question) {
+  auto& state = self->state;
+  auto lease = acquire_forward(state, question);
+  if (!lease)
+    return send_failure(state, question);
+  state.has_forwarded = true;
+  request(self, by, at::resolve::value,
+          forwarded_query(state, question, *state.rules,
+                          token_for(state, question)))
+      .then(
+          [self, question, lease](const remote_packet& given) {
+            take_packet(self->state, question, given.bytes);
+          },
+          [=](caf::error&) { take_packet(self->state, question, {}); });
+}
 
 dns_responder_actor::behavior_type
 dns_responder(dns_responder_ptr self,

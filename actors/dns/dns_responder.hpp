@@ -131,6 +131,10 @@ struct dns_responder_state {
 using dns_responder_ptr =
     io::pinned_ptr<dns_responder_actor, dns_responder_state>;
 
+/// Forwards the query, and relays the response or SERVFAIL.
+void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
+                const dns_question& question);
+
 dns_responder_actor::behavior_type
 dns_responder(dns_responder_ptr self,
               std::shared_ptr<const dns::settings> rules,

@@ -1,6 +1,5 @@
 #include "actors/dns/dns_views.hpp"
 
-#include "actors/dns/dns_aliases.hpp"
 #include "actors/dns/dns_clients.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/views/agent_cache.hpp"
@@ -94,24 +93,6 @@ private:
   mutable std::optional<view_query> missing_;
 };
 
-void forward_dns_query(dns_responder_ptr self, const dns_question& question,
-                       const std::string& token) {
-  auto& state = self->state;
-  auto on_packet = [=](const remote_packet& reply) {
-    if (reply.bytes.empty())
-      send_failure(self->state, question);
-    else
-      relay_response(self->state, question, reply.bytes);
-  };
-  auto lease = acquire_forward(state, question);
-  if (!lease)
-    return on_packet({});
-  state.has_forwarded = true;
-  request(self, state.help.servers, at::resolve::value,
-          forwarded_query(state, question, *state.rules, token))
-      .then(on_packet, [on_packet, lease](caf::error&) { on_packet({}); });
-}
-
 bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
                          const std::string& token,
                          const fetched_views& fetched);
@@ -157,7 +138,7 @@ bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
   if (missing && fetched.size() < fetches_per_dns_query_max)
     fetch_dns_view(self, question, token, fetched, *std::move(missing));
   else
-    forward_dns_query(self, question, token);
+    ask_server(self, state.help.servers, question);
   return true;
 }
 

@@ -225,16 +225,6 @@ std::map<std::string, const resource*> conversation::wanted(kind what) const {
 // What the client has to hear to have what it wants, if anything.
 std::optional<response> conversation::compare(kind what) const {
   auto& it = at(what);
-  // Most kinds are unchanged, which shows without building any list.
-  if (it.is_answered && it.owed.empty() && it.rejected.empty() &&
-      leaving_[index_of(what)].empty() &&
-      std::ranges::equal(
-          it.has, (*offered_)[index_of(what)], [&](auto& held, auto& offered) {
-            return held.second == offered.second.version &&
-                   held.first == offered.first &&
-                   (it.wants_all || it.names.contains(held.first));
-          }))
-    return {};
   auto all = wanted(what);
   response out;
   out.what = what;

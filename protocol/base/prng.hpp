@@ -7,6 +7,7 @@
 #include "protocol/base/assert.hpp"
 
 #include <cstdint>
+#include <utility>
 
 namespace praetor {
 
@@ -26,6 +27,11 @@ public:
   std::uint64_t below(std::uint64_t bound) {
     PRAETOR_ASSERT(bound > 0);
     return next() % bound;
+  }
+
+  void shuffle(auto& items) {
+    for (auto left = items.size(); left > 1; --left)
+      std::swap(items[left - 1], items[below(left)]);
   }
 
   friend bool operator==(const prng&, const prng&) = default;

@@ -67,8 +67,7 @@ void core::probe_next() {
   for (std::size_t i = 0; i < ring_.size() + 1; ++i) {
     if (next_in_ring_ >= ring_.size()) {
       next_in_ring_ = 0;
-      for (auto left = ring_.size(); left > 1; --left)
-        std::swap(ring_[left - 1], ring_[chance_.below(left)]);
+      chance_.shuffle(ring_);
     }
     if (ring_.empty())
       return;

@@ -56,7 +56,6 @@ bool charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
   return true;
 }
 
-// Routes take the name of their node from it, and how it wants addresses.
 std::optional<token_grant> grant_for(const serving_parts& with,
                                      const std::string& token, int status) {
   if (!with.access)
@@ -71,6 +70,7 @@ std::optional<token_grant> grant_for(const serving_parts& with,
   return is_unsure ? std::nullopt : grant;
 }
 
+// Routes take the name of their node from it, and how it wants addresses.
 const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked) {
   bool is_ours =

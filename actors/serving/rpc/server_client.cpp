@@ -23,8 +23,7 @@ using job_ptr = server_client_state::job_ptr;
 using server = server_client_state::server;
 
 void shuffle(server_client_state& state) {
-  for (auto left = state.servers.size(); left > 1; --left)
-    std::swap(state.servers[left - 1], state.servers[state.chance.below(left)]);
+  state.chance.shuffle(state.servers);
   auto members = state.readers->gossip.lan_members.load();
   auto period = scaled_period(rebalance_interval, members);
   state.rebalance_due = state.time->now() + random_between(state.chance, period,

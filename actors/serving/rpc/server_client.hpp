@@ -111,8 +111,8 @@ struct server_client_state : server_client_parts {
     /// Set if the request accepts a saved answer. Returns false without one.
     std::function<bool()> replay;
     instant wait_until{}; // of a blocking query that accepts one
-    bool fails_early =
-        false; // in a long outage, instead of waiting for a server
+    /// In a long outage it fails, instead of waiting for a server.
+    bool fails_early = false;
   };
   using job_ptr = std::shared_ptr<job>;
   /// A request that a server has not responded to yet.
@@ -216,6 +216,10 @@ std::uint64_t track_attempt(server_client_ptr self,
 bool settle_attempt(server_client_state& state, std::uint64_t serial);
 /// Probes a server that does not respond, and moves on to one that does.
 void check_attempts(server_client_ptr self);
+std::deque<server_client_state::server>::iterator
+find_server(server_client_state& state, const node_id& id);
+/// What a distant server needs for a response with one retransmission.
+span travel_time(server_client_state& state, const node_id& id);
 error unreachable_servers(const server_client_state& state);
 
 // -- server_outage.cpp

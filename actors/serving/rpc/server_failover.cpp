@@ -16,21 +16,11 @@
 namespace praetor::actors {
 namespace {
 
-auto find_server(server_client_state& state, const node_id& id) {
-  return std::ranges::find(state.servers, id, &server_client_state::server::id);
-}
-
 span round_trip_to(server_client_state& state, const node_id& id) {
   auto server = find_server(state, id);
   return server == state.servers.end()
              ? span{}
              : state.carrier->round_trip(server->address);
-}
-
-// What a distant server needs for a response with one retransmission.
-span travel_time(server_client_state& state, const node_id& id) {
-  constexpr int round_trips = 3;
-  return round_trips * round_trip_to(state, id);
 }
 
 bool is_suspected(const server_client_state& state, const node_id& id) {
@@ -189,6 +179,16 @@ void expire_attempts(server_client_ptr self) {
 }
 
 } // namespace
+
+std::deque<server_client_state::server>::iterator
+find_server(server_client_state& state, const node_id& id) {
+  return std::ranges::find(state.servers, id, &server_client_state::server::id);
+}
+
+span travel_time(server_client_state& state, const node_id& id) {
+  constexpr int round_trips = 3;
+  return round_trips * round_trip_to(state, id);
+}
 
 // Names the lowest address, so that all agents report the same text.
 error unreachable_servers(const server_client_state& state) {

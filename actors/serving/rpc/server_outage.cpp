@@ -88,8 +88,7 @@ void on_server_status(server_client_ptr self, const node_id& id,
     status.level = service_level::none;
   const auto now = state.time->now();
   const bool is_best = outage.detector.on_probe(id, status.level, now);
-  auto server =
-      std::ranges::find(state.servers, id, &server_client_state::server::id);
+  auto server = find_server(state, id);
   if (server != state.servers.end()) {
     server->proven_until =
         status.level == service_level::none ? instant{} : now + proof_lifetime;
@@ -106,8 +105,7 @@ void on_server_status(server_client_ptr self, const node_id& id,
 void probe_status(server_client_ptr self, const node_id& id) {
   auto& state = self->state;
   const auto known_index = state.outage.cluster.known().applied;
-  auto server =
-      std::ranges::find(state.servers, id, &server_client_state::server::id);
+  auto server = find_server(state, id);
   if (server == state.servers.end()) {
     state.outage.detector.on_probe(id, service_level::none, state.time->now());
     return;
@@ -179,8 +177,8 @@ void continue_outage_check(server_client_ptr self) {
       .agents = state.readers->gossip.lan_members};
   for (const auto& server : state.servers) {
     cluster.servers.push_back(server.id);
-    cluster.travel_time = std::max(
-        cluster.travel_time, 3 * state.carrier->round_trip(server.address));
+    cluster.travel_time =
+        std::max(cluster.travel_time, travel_time(state, server.id));
   }
   const auto now = state.time->now();
   if (!state.servers.empty() || now >= outage.join_deadline)

@@ -303,8 +303,7 @@ bool stage::clear() {
   for (std::size_t i = 0; i < world_.size(); ++i)
     if (i != leader_)
       rest_.push_back(i);
-  for (std::size_t i = rest_.size(); i > 1; --i)
-    std::swap(rest_[i - 1], rest_[chance_.below(i)]);
+  chance_.shuffle(rest_);
   return true;
 }
 

@@ -50,11 +50,6 @@ bool fits_tags(const model::service& service,
   });
 }
 
-void shuffle(std::vector<model::service_entry>& entries, prng& chance) {
-  for (auto i = entries.size(); i > 1; --i)
-    std::swap(entries[i - 1], entries[chance.below(i)]);
-}
-
 bool fits_service(const model::service& service,
                   const model::service_query& wanted) {
   return fits_tags(service, wanted.tags) &&
@@ -99,7 +94,7 @@ model::entry_list matching_instances(const state& from, const std::string& peer,
     if (is_match(wanted, entry) && (!who || may_see(*who, entry)))
       entries.push_back(std::move(entry));
   }
-  shuffle(entries, chance);
+  chance.shuffle(entries);
   if (!node.empty()) {
     sort_by_distance(from.catalog, node, entries,
                      [](auto& one) { return one.node->name; });
