@@ -4,6 +4,7 @@
 #include "actors/gossip/datacenter_router.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/member_tags.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -30,11 +31,21 @@ bool lacks_policy_templates(const gossip::member& server) {
          tag(server, gossip::features[feature].tag).empty();
 }
 
+bool is_federated_with(const datacenter_router_state& state,
+                       const std::string& datacenter) {
+  auto way = state.ways.find(datacenter);
+  return state.is_enrolled
+             ? way != state.ways.end() && way->second.has_responded
+             : datacenter != state.datacenter;
+}
+
 void tell_ways(datacenter_router_ptr self) {
   auto& state = self->state;
+  // The feature gate covers the servers of this datacenter.
   state.readers->gossip.set_wan_lacks_templates(
-      std::ranges::any_of(state.members, [](const auto& entry) {
-        return lacks_policy_templates(entry.second);
+      std::ranges::any_of(state.members, [&](const auto& entry) {
+        return is_federated_with(state, tag(entry.second, "dc")) &&
+               lacks_policy_templates(entry.second);
       }));
   std::map<std::string, server_list> found;
   for (auto& [dc, way] : state.ways)
@@ -72,12 +83,41 @@ void sort_by_distance(datacenter_router_ptr self) {
           [=](const gossip_members_ptr& pool) {
             auto& state = self->state;
             auto names = datacenters_by_distance(*pool, state.datacenter);
+            std::erase_if(names, [&](const std::string& name) {
+              return !is_federated_with(state, name);
+            });
             names.insert(names.begin(), state.datacenter);
             state.readers->gossip.set_datacenters(std::move(names));
           },
           [](caf::error&) {
             // The prober has stopped because the node is shutting down.
           });
+}
+
+// A federation blocks key rotations, so the gossip key must not suffice to
+// claim one.
+void probe_datacenters(datacenter_router_ptr self) {
+  if (!self->state.is_enrolled)
+    return;
+  for (auto& [name, way] : self->state.ways) {
+    if (way.has_responded || way.servers.servers.empty() ||
+        std::exchange(way.is_probing, true))
+      continue;
+    remote_request probe;
+    probe.ticket = random_seed();
+    probe.method = "GET";
+    probe.target = "/v1/status/leader";
+    request(self, way.cluster, at::call::value, std::move(probe))
+        .then(
+            [self, datacenter = name](const remote_reply& reply) {
+              auto& probed = self->state.ways.at(datacenter);
+              probed.is_probing = false;
+              probed.has_responded = reply.failure.code == errc::ok;
+              tell_ways(self);
+              sort_by_distance(self);
+            },
+            [](caf::error&) {}); // the node is stopping
+  }
 }
 
 // Joins the servers of our own datacenter to the WAN pool, so that an operator
@@ -151,6 +191,7 @@ void on_news(datacenter_router_ptr self, const pool_event& news) {
   if (!is_wan)
     return flood(self);
   tell_ways(self);
+  probe_datacenters(self);
   sort_by_distance(self);
 }
 
@@ -175,6 +216,7 @@ void tick(datacenter_router_ptr self) {
               lacks_datacenter(state));
   flood(self);
   rejoin(self);
+  probe_datacenters(self);
   sort_by_distance(self);
   self->state.time->remind(self, flood_interval, at::tick::value);
 }

@@ -20,6 +20,8 @@ struct datacenter_router_parts {
   gossip_prober_actor lan;    // our own pool, whose servers join the WAN
   pool_join wanted;           // WAN addresses to join
   bool uses_gateways = false; // for the servers that do so too
+  /// If set, a datacenter counts only after it has responded over TLS.
+  bool is_enrolled = false;
   /// Servers of other datacenters that were known before the restart.
   std::vector<std::string> remembered;
   std::shared_ptr<shared_state> readers; // where the datacenters' names are
@@ -39,6 +41,8 @@ struct datacenter_router_state : datacenter_router_parts {
   struct way {
     cluster_client_actor cluster;
     server_list servers; // as last sent to `cluster`
+    bool has_responded = false;
+    bool is_probing = false;
   };
 
   std::map<std::string, gossip::member> members;       // of the WAN, by name

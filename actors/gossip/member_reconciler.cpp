@@ -28,11 +28,13 @@ constexpr const char* disk_tag = "disk";
 void tell_servers(member_reconciler_ptr self) {
   auto& state = self->state;
   std::map<node_id, server_record> found;
-  for (auto& [name, one] : state.server_members)
-    if (gossip::is_present(one)) {
-      auto record = record_of(one);
-      found.emplace(record.id, record);
-    }
+  // The bootstrapper connects to the claimants, which confirms real servers.
+  for (const auto* members : {&state.server_members, &state.claimants})
+    for (auto& [name, one] : *members)
+      if (gossip::is_present(one)) {
+        auto record = record_of(one);
+        found.emplace(record.id, record);
+      }
   server_list now;
   for (auto& [id, one] : found)
     now.servers.push_back(std::move(one));
@@ -135,7 +137,8 @@ bool has_live_namesake(const member_reconciler_state& state,
                        const std::string& name) {
   return std::ranges::any_of(state.members, [&](auto& entry) {
     return entry.second.status == member_status::alive &&
-           model::equal_folded(entry.first, name);
+           model::equal_folded(entry.first, name) &&
+           !is_unenrolled(state, entry.second);
   });
 }
 
@@ -152,6 +155,11 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
   auto view = view_of(state, found->second);
   if (evict_if_revoked(self, *newest, found->second))
     view.state = storage::presence::gone;
+  else if (is_unenrolled(state, found->second)) {
+    state.unenrolled.insert(name);
+    return;
+  }
+  state.unlisted.erase(model::fold(name));
   for (auto& command : storage::to_show(newest->catalog, view))
     if (found->second.status == member_status::alive ||
         !has_live_namesake(state, name))
@@ -242,6 +250,9 @@ void change(member_reconciler_ptr self, const raft::membership_change& wanted) {
   if (wanted.kind == raft::change_kind::remove) {
     request(self, state.raft, at::remove::value, wanted.who).then(done, lost);
   } else {
+    // The server receives the log before its addition is committed.
+    state.being_added = wanted.who;
+    follow_upgrade(self);
     request(self, state.raft, at::add::value, wanted.who,
             wanted.kind == raft::change_kind::promote)
         .then(done, lost);
@@ -286,6 +297,7 @@ void steer(member_reconciler_ptr self);
 void decide(member_reconciler_ptr self, const cluster_view& view) {
   auto& state = self->state;
   state.changing = false;
+  state.being_added.reset();
   if (view.failure.code != errc::ok)
     return;
   std::vector<raft::known_server> known;
@@ -328,7 +340,12 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   auto& one = heard->who;
   auto& known = state.members[one.name];
   known = one;
-  state.unlisted.erase(model::fold(one.name));
+  if (!state.unlisted.empty() && !is_unenrolled(state, one))
+    state.unlisted.erase(model::fold(one.name));
+  state.claimants.erase(one.name);
+  if (state.joins && is_unconfirmed_server(one) &&
+      heard->what != gossip::change::reaped)
+    state.claimants[one.name] = one;
   if (is_server_of(one, state.datacenter))
     state.server_members[one.name] = one;
   else
@@ -359,7 +376,9 @@ void on_leadership(member_reconciler_ptr self, bool leads) {
   if (std::exchange(state.leads, leads) != leads) {
     state.being_removed.clear();
     state.claims.clear();
+    state.being_added.reset();
   }
+  follow_upgrade(self); // the Raft configuration may have changed
   if (leads)
     reconcile_all(self);
   follow_token_mode(state);
@@ -435,8 +454,9 @@ void tick(member_reconciler_ptr self) {
   tell_own(self);
   if (state.leads && state.time->now() >= state.reconcile_due)
     reconcile_all(self);
-  reconcile_unlisted(self);
   mark_revoked_members(state);
+  review_unenrolled(state);
+  reconcile_unlisted(self);
   reconcile_dirty(self);
   steer(self);
   state.time->remind(self, autopilot_interval, at::tick::value);

@@ -70,6 +70,7 @@ struct member_reconciler_parts {
       [](const gossip::feature&, std::int64_t) {};
   std::function<std::uint64_t()> wall_ms = wall_now_ms;
   bool has_acls = false;
+  bool is_enrolled = false;
   gossip::token_mode agent_tokens = gossip::token_mode::required;
   std::function<status(gossip::token_mode)> save_agent_tokens;
 };
@@ -92,7 +93,12 @@ struct member_reconciler_state : member_reconciler_parts {
   std::map<std::string, gossip::member> members; // by name
   /// Those that are servers of our datacenter: a few among thousands.
   std::map<std::string, gossip::member> server_members;
-  server_list servers; // as last reported
+  /// Members whose claim to be a server is not confirmed (server_roles.hpp).
+  std::map<std::string, gossip::member> claimants;
+  /// Members that the leader leaves out of the catalog; see `is_unenrolled`.
+  std::set<std::string> unenrolled;
+  std::optional<node_id> being_added; // to Raft, by this leader
+  server_list servers;                // as last reported
   bool leads = false;
   std::set<std::string> dirty; // members whose catalogue record is to be
                                // updated
@@ -106,8 +112,10 @@ struct member_reconciler_state : member_reconciler_parts {
   /// Agents of the catalog that gossip has not reported, by their names in
   /// lower case, and for how long this server has led without them.
   std::map<std::string, span> unlisted;
-  instant members_due{};              // when the wait for `remembered` ends
-  std::uint64_t trust_generation = 0; // of the last search for revoked members
+  instant members_due{}; // when the wait for `remembered` ends
+  /// As of the last search for revoked members.
+  std::uint64_t trust_generation = 0;
+  modify_index restore_index = 0;
 };
 
 using member_reconciler_ptr =
@@ -142,8 +150,18 @@ bool is_barred_from_raft(const storage::state& state, const std::string& name);
 /// Returns whether the member is revoked. Once it is down, prunes it.
 bool evict_if_revoked(member_reconciler_ptr self, const storage::state& state,
                       const gossip::member& member);
-/// After a change of the trust, adds the revoked members to `dirty`.
+/// After a change of the trust or a restore, schedules the removal of revoked
+/// hosts from the catalog.
 void mark_revoked_members(member_reconciler_state& state);
+
+// -- unenrolled_members.cpp
+
+/// Whether this cluster is enrolled, and only gossip says that the member
+/// belongs to it. Such a member must not affect the catalog.
+bool is_unenrolled(const member_reconciler_state& state,
+                   const gossip::member& member);
+/// On the leader, moves accepted members to `dirty` and reports the others.
+void review_unenrolled(member_reconciler_state& state);
 
 // -- member_origins.cpp
 

@@ -50,7 +50,7 @@ void on_news(member_recorder_ptr self, const pool_event& news) {
   if (known == now)
     return;
   known = std::move(now);
-  if (!is_server(who))
+  if (!is_server(who) && !is_unconfirmed_server(who))
     return write_soon(self);
   // After a crash, this address may be the only way back into the cluster.
   state.due = true;

@@ -14,6 +14,10 @@ bool is_server(const gossip::member& one) {
   return tag(one, "role") == "consul";
 }
 
+bool is_unconfirmed_server(const gossip::member& member) {
+  return !tag(member, unconfirmed_server_tag).empty();
+}
+
 bool is_server_of(const gossip::member& one, const std::string& datacenter) {
   return is_server(one) && tag(one, "dc") == datacenter;
 }

@@ -54,8 +54,11 @@ void on_event(gossip_prober_ptr self, gossip::event& what) {
       promise.deliver(true);
     return;
   }
-  if (auto* change = std::get_if<gossip::member_change>(&what))
+  if (auto* change = std::get_if<gossip::member_change>(&what)) {
     log_member_change(state, *change);
+    state.roles.observe(*change);
+    state.roles.correct(change->who);
+  }
   for (auto& one : state.listeners)
     self->send(one, at::report::value, pool_event{state.pool, what});
 }
@@ -314,6 +317,11 @@ void tick(gossip_prober_ptr self) {
     state.armed = instant::max();
   state.core->tick(state.time->now());
   perform(self);
+  for (auto& server : state.roles.review()) {
+    gossip::event update =
+        gossip::member_change{gossip::change::updated, std::move(server)};
+    on_event(self, update);
+  }
 }
 
 // -- requests -----------------------------------------------------------------
@@ -380,6 +388,8 @@ gossip_members_ptr members(const gossip_prober_state& state) {
   auto& core = *state.core;
   found->self = core.self().name;
   found->members = core.members();
+  for (auto& [name, member] : found->members)
+    state.roles.correct(member);
   for (auto& [name, one] : core.members())
     if (auto* place = core.coordinate_of(name))
       found->coordinates.emplace(name, *place);
@@ -393,7 +403,8 @@ gossip_members_ptr members(const gossip_prober_state& state) {
 void subscribe(gossip_prober_ptr self, const gossip_listener_actor& who) {
   auto& state = self->state;
   state.listeners.push_back(who);
-  auto tell = [&](gossip::change what, const gossip::member& whom) {
+  auto tell = [&](gossip::change what, gossip::member whom) {
+    state.roles.correct(whom);
     self->send(who, at::report::value,
                pool_event{state.pool, gossip::member_change{what, whom}});
   };
@@ -413,6 +424,7 @@ gossip_prober(gossip_prober_ptr self,
               std::shared_ptr<gossip_prober_parts> parts) {
   static_cast<gossip_prober_parts&>(self->state) = std::move(*parts);
   PRAETOR_ASSERT(self->state.core && self->state.port && self->state.time);
+  self->state.roles.observe({gossip::change::joined, self->state.core->self()});
   self->state.port->open(self);
   perform(self);
   return {

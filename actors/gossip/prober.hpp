@@ -3,6 +3,7 @@
 #include "actors/base/clock.hpp"
 #include "actors/gossip/pool_metrics.hpp"
 #include "actors/gossip/seal.hpp"
+#include "actors/gossip/server_roles.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/gossip_port.hpp"
 #include "actors/runtime/loop.hpp"
@@ -39,6 +40,7 @@ struct gossip_prober_parts {
   std::function<status(const gossip::keyring&)> keep_keys;
   /// The keys come from the servers, and members cannot change or read them.
   bool has_managed_keys = false;
+  server_roles roles;
 };
 
 /// State of one prober.

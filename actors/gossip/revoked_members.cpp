@@ -35,15 +35,22 @@ bool evict_if_revoked(member_reconciler_ptr self, const storage::state& state,
 void mark_revoked_members(member_reconciler_state& state) {
   auto newest = state.readers->state.newest();
   const auto* trust = storage::trust_of(*newest);
-  if (!state.leads || trust == nullptr ||
-      std::exchange(state.trust_generation, trust->generation) ==
-          trust->generation)
+  if (!state.leads || trust == nullptr)
     return;
-  newest->enrollment->revoked.each("", [&](const auto&, const auto& host) {
-    if (state.members.contains(host->node))
-      state.dirty.insert(host->node);
-    return true;
-  });
+  if (std::exchange(state.restore_index, newest->restored) != newest->restored)
+    state.reconcile_due = {};
+  else if (state.trust_generation == trust->generation)
+    return;
+  state.trust_generation = trust->generation;
+  newest->enrollment->last_revoked.each(
+      "", [&](const auto& name, const auto& host) {
+        if (state.members.contains(host->node))
+          state.dirty.insert(host->node);
+        else if (storage::member_check(newest->catalog, name) &&
+                 storage::find_host_by_name(*newest, name) == host)
+          state.unlisted[name] = member_return_time_max;
+        return true;
+      });
 }
 
 } // namespace praetor::actors

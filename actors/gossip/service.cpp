@@ -11,9 +11,11 @@
 #include "actors/gossip/federation/gateway_locator.hpp"
 #include "actors/gossip/federation/tunnel.hpp"
 #include "actors/gossip/keyring_file.hpp"
+#include "actors/gossip/member_tags.hpp"
 #include "actors/gossip/token_mode_file.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "http/json/read.hpp"
+#include "http/pki/host_certificates.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
 #include "protocol/health/agent_report.hpp"
@@ -187,6 +189,16 @@ std::int64_t find_since(const agent_config& config,
   return since;
 }
 
+server_roles make_server_roles(const agent_config& config,
+                               const std::shared_ptr<shared_state>& node) {
+  if (!config.tls.enrollment.is_applied)
+    return {};
+  auto* confirms = config.server ? is_connected_server : is_listed_server;
+  return server_roles([=, own = config.node_name](const auto& member) {
+    return member.name == own || confirms(*node, member);
+  });
+}
+
 } // namespace
 
 gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
@@ -275,6 +287,12 @@ status gossip_service::open(io::loop& on, const agent_config& config,
   self.tags[health::reports_tag] = "1";
   if (config.server)
     gossip::add_feature_tags(self.tags, upgrades_);
+  else if (config.tls.enrollment.is_applied)
+    if (auto identity = load_host_identity(config.data_dir)) {
+      self.tags[host_proof_tag] =
+          http::membership_proof(identity->host, id, self.at.host);
+      saved_servers_ = identity->gossip_addresses;
+    }
   if (config.server && !config.dev_mode) {
     auto mode = load_token_mode(config.data_dir, has_history);
     if (!mode)
@@ -330,6 +348,7 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
   parts->datacenter = config.datacenter;
   parts->wan = wan;
   parts->lan = lan;
+  parts->is_enrolled = config.tls.enrollment.is_applied;
   parts->uses_gateways = uses_gateways;
   auto& join = config.join;
   parts->wanted.at_start =
@@ -394,6 +413,7 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->upgrades = upgrades_;
   if (!config.dev_mode)
     parts->save_since = std::bind_front(save_since, config.data_dir + "/serf");
+  parts->is_enrolled = config.tls.enrollment.is_applied;
   parts->has_acls = config.acl.enabled;
   parts->agent_tokens = agent_tokens_;
   parts->save_agent_tokens = std::bind_front(save_token_mode, config.data_dir);
@@ -406,6 +426,9 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
                                      !has_history && upgrades_[i].since() ==
                                                          gossip::known_ever);
   core.readers->gossip.set_datacenters({config.datacenter});
+  core.readers->enrollment.servers.store(
+      std::make_shared<const std::vector<std::string>>(saved_servers_));
+  made_->roles = make_server_roles(config, core.readers);
   made_->metrics = metrics_of(*parts);
   parts->prober = lan =
       io::spawn_main(system, &on, gossip_prober, std::move(made_));

@@ -61,6 +61,7 @@ private:
   std::shared_ptr<gossip_prober_parts> made_wan_;
   std::shared_ptr<member_file> file_;
   std::shared_ptr<member_file> wan_file_;
+  std::vector<std::string> saved_servers_; // of an enrolled client agent
   gossip::feature_watches upgrades_;
   gossip::token_mode agent_tokens_ = gossip::token_mode::required;
 };

@@ -10,7 +10,8 @@ namespace praetor::actors {
 void find_unlisted(member_reconciler_state& state) {
   std::vector<std::string> members{model::fold(state.node_name)};
   for (auto& [name, member] : state.members)
-    members.push_back(model::fold(name));
+    if (!is_unenrolled(state, member))
+      members.push_back(model::fold(name));
   auto newest = state.readers->state.newest();
   for (auto& name : storage::unlisted_nodes(newest->catalog, members))
     state.unlisted.try_emplace(model::fold(name));

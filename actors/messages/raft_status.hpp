@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,15 @@ struct leadership {
   std::vector<std::string> peer_addresses; // of all servers, including this one
   /// The highest term whose election was started by a leadership transfer.
   std::uint64_t transfer_term = 0;
+
+  struct server {
+    std::string name; // this and the address are empty until it has connected
+    std::string address;
+    bool is_in_raft = false;
+  };
+  /// The Raft configuration, and other servers that have connected over RPC.
+  /// Empty on a client agent.
+  std::map<node_id, server> servers = {};
 
   /// True if another server is known to be the leader.
   bool has_remote_leader() const { return leader_known && !is_leader; }

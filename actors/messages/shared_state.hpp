@@ -5,6 +5,7 @@
 // depend on more than one member.
 
 #include "actors/messages/disk_status.hpp"
+#include "actors/messages/enrollment_status.hpp"
 #include "actors/messages/gossip_status.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/messages/published_state.hpp"
@@ -26,6 +27,7 @@ struct shared_state {
   quota_status quota;
   gossip_status gossip;
   shutdown_status shutdown;
+  mutable enrollment_status enrollment;
   mutable job_board jobs;
   /// A gauge that the `blocking_queries` actors of all loops update.
   mutable std::atomic<std::uint64_t> blocked_queries{0};

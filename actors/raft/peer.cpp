@@ -55,6 +55,13 @@ void announce(raft_peer_ptr self) {
            found != state.neighbours.end())
     now.leader_address = found->second.address;
   now.peer_addresses = addresses(state);
+  for (const auto& [id, peer] : state.neighbours)
+    now.servers[id] = {peer.name, peer.address};
+  for (const auto* config :
+       {&state.core->committed_members(), &state.core->members()})
+    for (const auto* ids : {&config->voters, &config->nonvoters})
+      for (const auto& id : *ids)
+        now.servers[id].is_in_raft = true;
   state.readers->update_leadership(std::move(now));
   for (auto& one : state.listeners)
     self->send(one, at::lead::value, state.leads);

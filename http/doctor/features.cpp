@@ -3,6 +3,7 @@
 #include "http/json/members.hpp"
 
 #include <chrono>
+#include <set>
 
 namespace praetor::http::doctor {
 namespace json = boost::json;
@@ -14,12 +15,17 @@ std::int64_t seconds_now() {
 }
 
 std::vector<known_feature> features_of(const json::value& members,
-                                       const json::value& autopilot) {
+                                       const json::value& autopilot,
+                                       const json::value& raft) {
+  std::set<std::string> raft_ids;
+  for (const auto& server : items_of(member_of(raft, "Servers")))
+    raft_ids.insert(text_of(server, "ID"));
   std::map<std::string, gossip::tag_map> servers;
   for (const auto& one : items_of(members)) {
     const auto& tags = member_of(one, "Tags");
     if (text_of(tags, "role") != "consul" ||
-        number_of(one, "Status") == left_status)
+        number_of(one, "Status") == left_status ||
+        (!raft_ids.empty() && !raft_ids.contains(text_of(tags, "id"))))
       continue;
     auto& known = servers[text_of(one, "Name")];
     for (const auto& tag : tags.get_object())

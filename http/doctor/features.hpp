@@ -18,12 +18,17 @@ struct known_feature {
 };
 
 /// One for each of `gossip::features`. `members` is the answer of
-/// /v1/agent/members, and `autopilot` that of its configuration or null.
+/// /v1/agent/members, and `autopilot` that of its configuration or null. Only
+/// the servers in `raft`, the Raft configuration, count unless that is null.
 std::vector<known_feature> features_of(const boost::json::value& members,
-                                       const boost::json::value& autopilot);
+                                       const boost::json::value& autopilot,
+                                       const boost::json::value& raft);
 
 inline constexpr const char* autopilot_path =
     "/v1/operator/autopilot/configuration";
+
+inline constexpr const char* raft_configuration_path =
+    "/v1/operator/raft/configuration";
 
 std::int64_t seconds_now();
 

@@ -258,7 +258,9 @@ void add_peerings(const api_reader& api, cluster_facts& facts) {
 void add_leader_facts(const api_reader& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
-  for (const auto& [which, use] : features_of(members, autopilot)) {
+  auto raft = fetch_path(api, raft_configuration_path);
+  for (const auto& [which, use] :
+       features_of(members, autopilot, raft ? *raft : json::value())) {
     if (use.without.empty() && !use.is_on(seconds_now()))
       facts.upgrade_seconds = use.from - seconds_now();
     for (auto& agent : facts.agents)

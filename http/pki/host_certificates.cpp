@@ -247,4 +247,13 @@ std::string host_id_for(std::string_view credential) {
   return hex_digest(credential).substr(0, digits);
 }
 
+std::string membership_proof(const model::host_record& host,
+                             const std::string& id,
+                             const std::string& address) {
+  // The truncation also prevents length extension.
+  constexpr std::size_t digits = 32;
+  return hex_digest(host.agent_token.secret + " " + address + " " + id)
+      .substr(0, digits);
+}
+
 } // namespace praetor::http

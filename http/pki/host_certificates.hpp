@@ -36,5 +36,9 @@ std::string host_id_of(X509& certificate);
 std::string join_secret_hash(std::string_view secret);
 std::string join_token_id(std::string_view secret);
 std::string host_id_for(std::string_view credential);
+/// Shows the servers that a gossip member is this host. A copy is useless for
+/// another node ID or address.
+std::string membership_proof(const model::host_record& host,
+                             const std::string& id, const std::string& address);
 
 } // namespace praetor::http

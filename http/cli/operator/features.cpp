@@ -34,12 +34,14 @@ int operator_features(call& c) {
     return api.exit_code();
   auto members = fetch(*api, {.path = "/v1/agent/members"});
   auto autopilot = fetch(*api, api->read(doctor::autopilot_path));
-  for (const auto* one : {&members, &autopilot})
+  auto raft = fetch(*api, api->read(doctor::raft_configuration_path));
+  for (const auto* one : {&members, &autopilot, &raft})
     if (!*one)
       return c.refuse("Error querying features: " + one->failure().text);
   std::vector<row> rows{{"Feature", "Used", "About"}};
   json::array all;
-  for (const auto& [which, use] : doctor::features_of(*members, *autopilot)) {
+  for (const auto& [which, use] :
+       doctor::features_of(*members, *autopilot, *raft)) {
     rows.push_back({which.name, describe(use), which.about});
     all.push_back(
         {{"Name", which.name},

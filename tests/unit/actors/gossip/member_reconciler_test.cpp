@@ -468,5 +468,27 @@ TEST_CASE("those whom an earlier life knew are tried until somebody is "
   CHECK(fixture.joins.size() == 2);
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "only a server in Raft closes a gate") {
+  auto is_open = [&] {
+    world.pass(autopilot_interval);
+    return raft.readers->gossip.allows(gossip::feature_id::enrollment);
+  };
+  auto me = make_member("me", true);
+  auto tags = gossip::merge_tags(me.tags, {});
+  gossip::add_feature_tags(tags, {});
+  me.tags = gossip::pack_tags(tags);
+  // Both are seen before the Raft configuration is known.
+  news(change::joined, me);
+  news(change::joined, make_member("old", true));
+  leadership known;
+  known.servers["id-me"].is_in_raft = true;
+  known.servers["id-old"].name = "old";
+  raft.readers->update_leadership(known);
+  CHECK(is_open());
+  known.servers["id-old"].is_in_raft = true;
+  raft.readers->update_leadership(known);
+  CHECK(!is_open());
+}
+
 } // namespace member_reconciler_test
 } // namespace praetor::actors
