@@ -172,7 +172,7 @@ if not is_instrumented
     suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
     timeout: 2400)
   test('sim_full_sweeps', unit_sim,
-    args: '--source-file=*_hunt_test.cpp,*/play_test.cpp',
+    args: '--source-file=*_hunt_test.cpp,*/play_test.cpp,*_year_test.cpp',
     suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
     timeout: 2400)
 endif
@@ -243,6 +243,7 @@ e2e_extended = e2e_sanitized + [
   'catalog_xds_test',
   'enrollment_mistakes_test',
   'enrollment_test',
+  'enrollment_trust_test',
   'migration_bridge_test', 'restore_findings_test',
   'doctor_faults_test', 'false_success_test',
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',

@@ -4,6 +4,7 @@
 
 #include "actors/backup/snapshot_archiver.hpp"
 
+#include "actors/backup/restore_enrollment.hpp"
 #include "actors/backup/restore_memory.hpp"
 #include "actors/backup/restore_spool.hpp"
 #include "actors/base/log_line.hpp"
@@ -206,6 +207,13 @@ restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
     return promise;
   }
   const auto& parts = self->state.parts;
+  if (auto ok = prepare_enrollment(
+          archive.state, *parts.cluster_state->state.newest().shared());
+      !ok) {
+    promise.deliver(http::error_reply(400, "failed to restore the snapshot: " +
+                                               ok.failure().text));
+    return promise;
+  }
   auto job = std::make_shared<restoring>();
   job->id = parts.make_id();
   job->state_bytes = storage::state_memory(archive.state);

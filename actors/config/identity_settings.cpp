@@ -1,5 +1,6 @@
 #include "actors/config/identity_settings.hpp"
 
+#include "actors/base/wall_clock.hpp"
 #include "actors/config/auto_config_data.hpp"
 #include "actors/config/files.hpp"
 #include "actors/config/node_settings.hpp"
@@ -83,6 +84,7 @@ model::host_request make_host_request(const agent_config& config,
                                       const std::string& credential) {
   model::host_request request;
   request.credential = credential;
+  request.clock = wall_now();
   request.dns_names = config.tls.enrollment.dns_sans;
   request.addresses = config.tls.enrollment.ip_sans;
   request.addresses.push_back(config.addresses.advertise);

@@ -1,6 +1,7 @@
 #include "actors/enrollment/admission.hpp"
 
 #include "http/pki/host_certificates.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/health/wording.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
@@ -14,6 +15,45 @@ storage::join_token_ptr token_of_join_secret(const storage::state& state,
   return token && token->secret_hash == http::join_secret_hash(secret)
              ? token
              : nullptr;
+}
+
+result<storage::host_ptr> authenticate_host(const storage::state& current,
+                                            const model::host_request& request,
+                                            bool may_be_outdated) {
+  if (const auto* trust = storage::trust_of(current);
+      trust != nullptr && !request.cluster_id.empty() &&
+      request.cluster_id != trust->cluster_id)
+    return fail(errc::conflict, "its servers have another cluster ID");
+  auto host =
+      storage::find_host(current, http::host_id_for(request.credential));
+  if (!host)
+    return fail(may_be_outdated ? errc::unavailable : errc::not_found,
+                "the server has no record of this host");
+  if (host->revoked_at != 0)
+    return fail(errc::denied,
+                std::string("this host was revoked") +
+                    (host->is_replaced ? " while it was absent" : "") +
+                    "; to enroll it again, empty its data directory and use a "
+                    "new join token");
+  return host;
+}
+
+status check_join_token(const storage::state& state,
+                        const model::host_record& host, wall_ns host_clock) {
+  auto ok = storage::check_enrollment(state, host);
+  auto token = storage::find_join_token(state, host.join_token_id);
+  if (ok || !token || token->is_revoked || host.enrolled_at < token->expires_at)
+    return ok;
+  auto failure = ok.failure();
+  failure.text += ". The server's clock shows " +
+                  format_time(host.enrolled_at / std::nano::den);
+  if (host_clock <= 0)
+    return failure;
+  failure.text += ", and the joining host's clock " +
+                  format_time(host_clock / std::nano::den);
+  if (host_clock < token->expires_at)
+    failure.code = disputed_expiry;
+  return failure;
 }
 
 status check_name_is_free(const storage::state& state,
@@ -42,7 +82,8 @@ status check_name_is_free(const storage::state& state,
                     "a live node");
   }
   if (is_enrolled && host->generation == 0 &&
-      host->enrolled_at > now - startup_time.count())
+      host->enrolled_at > now - startup_time.count() &&
+      host->enrolled_at - startup_time.count() < now)
     return in_use(errc::unavailable, "a host that is starting");
   // After a restore or `recover`, the catalog still shows lost servers as
   // alive.
@@ -68,9 +109,13 @@ model::host_identity identity_for(const storage::enrollment_table& table,
   identity.host = host;
   identity.trust = *table.trust;
   identity.trust.rotation.clear();
-  if (host.role == model::host_role::client)
+  if (host.role == model::host_role::client) {
+    identity.restored_cas = restored_ca_pins(identity.trust);
+    std::erase_if(identity.trust.authorities,
+                  [](const model::agent_ca& ca) { return ca.key.empty(); });
     for (auto& ca : identity.trust.authorities)
       ca.key.clear();
+  }
   for (const auto& server : table.revoked_servers.values(""))
     identity.revoked_servers.push_back(server->id);
   return identity;

@@ -18,6 +18,20 @@ struct name_holder {
 storage::join_token_ptr token_of_join_secret(const storage::state& state,
                                              std::string_view secret);
 
+/// Finds the host of the request's credential. Fails with `errc::not_found`
+/// only if the state is current.
+result<storage::host_ptr> authenticate_host(const storage::state& current,
+                                            const model::host_request& request,
+                                            bool may_be_outdated);
+
+/// The join token has expired according to the server's clock, but not the
+/// host's. The host then tries the other servers once.
+inline constexpr errc disputed_expiry = errc::unsupported;
+
+/// Like `storage::check_enrollment`, but an expiry names both clocks.
+status check_join_token(const storage::state& state,
+                        const model::host_record& host, wall_ns host_clock);
+
 /// Fails if a live node has the name; with `errc::unavailable` if that may be
 /// about to change. `member` is null if gossip does not know the name.
 /// `may_write_node` refers to the ACL token in the request.

@@ -85,9 +85,15 @@ void write_public_trust(http::json_writer& json,
   json.field("ClusterID", trust.cluster_id);
   json.field("Generation", trust.generation);
   json.field("CertificateTTL", format_duration(trust.certificate_ttl));
+  if (trust.lineage.size() > 1)
+    for (const auto& previous : http::parse_certificates(trust.lineage[1]))
+      json.field("PreviousCANotAfter",
+                 format_time(http::validity_of(*previous).before));
   json.key("CAs");
   json.begin_array();
   for (const auto& ca : trust.authorities) {
+    if (ca.key.empty())
+      continue; // it comes from a backup, and a revoked server may have its key
     json.begin_object();
     json.field("Pin", ca.pin);
     json.field("Active", &ca == &trust.authorities.front());
@@ -221,7 +227,7 @@ http::rendered_ptr render_new_join_token(const model::join_token_record& record,
   http::json_writer json(body, pretty);
   json.begin_object();
   json.field("Token", format_join_token(token));
-  write_join_token(json, record, record.created_at);
+  write_join_token(json, record, 0); // a new token is active
   json.end_object();
   return http::json_reply(std::move(body), pretty);
 }

@@ -6,7 +6,6 @@
 #include "actors/config/identity_files.hpp"
 #include "actors/config/identity_settings.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/enrollment/anonymous_retry.hpp"
 #include "actors/enrollment/renewal.hpp"
 #include "actors/gossip/auto_join.hpp"
 #include "actors/gossip/member_tags.hpp"
@@ -14,47 +13,34 @@
 #include "actors/writes/submit.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/pki/agent_certificates.hpp"
-#include "protocol/base/prng.hpp"
+#include "protocol/model/enrollment/identity_refresh.hpp"
 
 #include <set>
 
 namespace praetor::actors {
 namespace {
 
-constexpr span identity_pause_min = std::chrono::milliseconds(100);
-constexpr span identity_pause_max = std::chrono::seconds(8);
-
 constexpr job_kind identity_job{
     .name = "enrollment",
     .problem = "Failed to refresh the certificate and keys",
-    .advice = "Check that the host reaches a server's RPC port, that its clock "
-              "is correct, and that this lists it: praetor cluster status"};
+    .advice = "Check that the host reaches a server's RPC port, and that "
+              "'praetor cluster status' lists it. If the servers were moved or "
+              "restored, repeat 'praetor cluster join' with a new token."};
 
 struct identity_keeper_state : identity_keeper_parts {
   identity_keeper_state() = default;
   static inline const char* const name = "identity_keeper";
 
+  model::identity_refresh core;
+  model::refresh_attempt attempt;                // the latest
   std::optional<model::host_identity> installed; // in use and saved
-  std::uint64_t confirmed = 0;   // the last generation that was fully applied
-  bool needs_certificate = true; // at first, since the address may be new
-  instant renewed_at;
-  /// The server to ask; empty for this agent itself.
-  std::string server;
-  std::vector<std::string> untried;
-  int rounds = 0; // through all servers, since the last success
-  std::set<std::string> responders; // see `retries_anonymously`
-  std::string last_error;
-  bool is_rejected = false;  // `last_error` is the reason
   std::uint64_t ticket = 0;  // of the current request or pause
   std::uint64_t pending = 0; // the ticket of the last request
-  std::map<std::string, std::string> live_servers; // others, by name
   std::vector<std::string> discovered;
   auto_join discovery;
   bool is_discovering = false;
-  /// Restored servers answer probes, although they do not know this member.
-  bool has_missed_keys = false;
+  bool is_reporting_clock = false;
   std::set<std::string> joining; // gossip addresses
-  prng chance{random_seed()};
 };
 
 using identity_keeper_actor =
@@ -72,11 +58,12 @@ void schedule_refresh(identity_keeper_ptr self, span delay) {
 std::vector<std::string> fallback_servers(identity_keeper_ptr self) {
   auto& state = self->state;
   auto entries = configured_servers(*state.config);
-  std::ranges::copy(state.identity.token_addresses,
+  std::ranges::copy(state.core.identity().token_addresses,
                     std::back_inserter(entries));
-  if (state.rounds > 1 && !std::exchange(state.is_discovering, true))
+  if (state.core.is_searching() && !std::exchange(state.is_discovering, true))
     state.discovery.resolve(self, entries, "LAN", [self](const auto& found) {
       self->state.discovered = found;
+      self->state.core.set_fallback_servers(fallback_servers(self));
       self->state.is_discovering = false;
     });
   std::erase_if(entries, http::cloud::is_auto_join);
@@ -84,16 +71,13 @@ std::vector<std::string> fallback_servers(identity_keeper_ptr self) {
   return join_addresses(entries, state.config->ports.server);
 }
 
-// Gossip does not find the servers by itself on the first start, or after they
-// have changed their addresses or their keys.
 void rejoin_servers(identity_keeper_ptr self) {
   auto& state = self->state;
-  if ((!state.live_servers.empty() && !state.has_missed_keys) ||
-      state.shared->shutdown.is_leaving() ||
+  if (!state.core.must_join_gossip() || state.shared->shutdown.is_leaving() ||
       (state.own_server && state.shared->raft.current_leadership()->is_leader))
     return;
-  auto addresses = state.identity.gossip_addresses;
-  if (state.rounds > 1)
+  auto addresses = state.core.identity().gossip_addresses;
+  if (state.core.is_searching())
     std::ranges::copy(
         with_port(fallback_servers(self), state.config->ports.serf_lan),
         std::back_inserter(addresses));
@@ -108,122 +92,62 @@ void rejoin_servers(identity_keeper_ptr self) {
   }
 }
 
-// Servers are taken from the back: this agent, then those that are alive.
-void begin_server_round(identity_keeper_ptr self) {
-  auto& state = self->state;
-  if (++state.rounds % 2 == 1)
-    state.responders.clear();
-  auto prefer = [&](std::vector<std::string> addresses) {
-    for (; !addresses.empty(); addresses.pop_back()) {
-      std::swap(addresses.back(),
-                addresses[state.chance.below(addresses.size())]);
-      std::erase(state.untried, addresses.back());
-      state.untried.push_back(addresses.back());
-    }
-  };
-  prefer(fallback_servers(self));
-  prefer(state.identity.servers);
-  std::vector<std::string> live;
-  live.reserve(state.live_servers.size());
-  for (const auto& [name, address] : state.live_servers)
-    live.push_back(address);
-  prefer(live);
-  if (state.own_server || state.untried.empty())
-    prefer({""});
-  rejoin_servers(self);
-}
-
-void try_next_server(identity_keeper_ptr self) {
-  auto& state = self->state;
-  auto pause = identity_pause_min;
-  if (state.untried.empty()) {
-    pause =
-        std::min({pause * (1 << std::min(state.rounds, 7)), identity_pause_max,
-                  state.identity.trust.certificate_ttl / 4});
-    begin_server_round(self);
+void pause_refresh(identity_keeper_ptr self, model::refresh_pause pause) {
+  if (pause.begins_round) {
+    self->state.core.set_fallback_servers(fallback_servers(self));
+    rejoin_servers(self);
   }
-  state.server = state.untried.back();
-  state.untried.pop_back();
-  auto percent = 50 + static_cast<int>(state.chance.below(50));
-  schedule_refresh(self, pause * percent / 100);
+  schedule_refresh(self, pause.delay);
 }
 
 void fail_refresh(identity_keeper_ptr self, const error& cause) {
-  constexpr int quiet_rounds = 4; // failures are normal during a start
   auto& state = self->state;
-  // A rejection explains more than the failed connections that follow it.
-  if (cause.code == errc::denied
-          ? state.last_error != cause.text
-          : state.last_error.empty() && state.rounds > quiet_rounds) {
-    state.last_error = cause.text;
+  const auto logged = state.core.warning();
+  pause_refresh(self, state.core.fail(cause));
+  if (state.core.warning() != logged)
     log::warn("agent.enrollment: failed to refresh the certificate and keys: "
-              "addr={} error=\"{}\"",
-              state.server, cause.text);
-  }
-  state.is_rejected = state.is_rejected || cause.code == errc::denied;
-  state.shared->jobs.fail(identity_job,
-                          state.is_rejected ? state.last_error : cause.text);
-  try_next_server(self);
+              "addr={} error=\"{}\". {}",
+              state.attempt.server, cause.text,
+              cause.code == errc::denied ? "" : identity_job.advice);
+  state.shared->jobs.fail(identity_job, state.core.problem());
 }
 
-bool is_renewal_due(const identity_keeper_state& state) {
-  // With a wrong clock, every new certificate would be due at once.
-  auto interval_min =
-      std::min(state.identity.trust.certificate_ttl / 8, host_wait_max);
-  return state.needs_certificate ||
-         (state.time->now() - state.renewed_at >= interval_min &&
-          time_until_renewal(state.identity, wall_now()) <= span{});
-}
-
-void note_renewal(identity_keeper_state& state) {
-  state.needs_certificate = false;
-  state.renewed_at = state.time->now();
+void take_certificate(identity_keeper_state& state,
+                      const std::string& certificate, const std::string& key) {
+  state.core.set_certificate(certificate, key, certificate_expiry(certificate),
+                             state.time->now());
   log::info("agent.enrollment: renewed the TLS certificate");
 }
 
 // The identity is used first, so that a full disk cannot let it expire.
 status install_identity(identity_keeper_state& state) {
   const auto& config = *state.config;
-  if (state.own_server && is_renewal_due(state)) {
-    if (auto ok = renew_server_certificate(state.identity,
-                                           make_host_request(config, {}),
-                                           config.domain, wall_now());
+  const auto& identity = state.core.identity();
+  if (state.own_server &&
+      state.core.is_renewal_due(state.time->now(), wall_now())) {
+    auto renewed = identity;
+    if (auto ok = renew_server_certificate(
+            renewed, make_host_request(config, {}), config.domain, wall_now());
         !ok)
       return ok;
-    note_renewal(state);
+    take_certificate(state, renewed.certificate, renewed.key);
   }
-  if (state.installed == state.identity)
+  if (state.installed == identity)
     return {};
-  auto ok = state.use(state.identity);
+  auto ok = state.use(identity);
   if (ok)
-    ok = save_host_identity(config.data_dir, state.identity);
+    ok = save_host_identity(config.data_dir, identity);
   if (ok)
-    state.installed = state.identity;
+    state.installed = identity;
   return ok;
 }
 
 void finish_refresh(identity_keeper_ptr self, bool is_outdated) {
   auto& state = self->state;
-  if (!state.needs_certificate)
-    state.confirmed = state.identity.trust.generation;
-  // A revoked server's own state may not contain its revocation.
-  if (!is_outdated || !state.is_rejected) {
-    state.shared->jobs.succeed(identity_job);
-    state.last_error.clear();
-    state.is_rejected = false;
-  }
   rejoin_servers(self);
-  state.has_missed_keys = false;
-  // A server asks the others only until it has caught up itself.
-  if (is_outdated || (state.own_server && !state.server.empty())) {
-    try_next_server(self);
-    return;
-  }
-  // Until it has a certificate, the host connects in the way that worked.
-  if (!state.needs_certificate)
-    state.rounds = 0;
-  state.untried.clear();
-  schedule_refresh(self, identity_pause_min);
+  pause_refresh(self, state.core.finish(is_outdated));
+  if (state.core.problem().empty())
+    state.shared->jobs.succeed(identity_job);
 }
 
 void install_gossip_keys(identity_keeper_ptr self, std::size_t pool,
@@ -234,7 +158,7 @@ void install_gossip_keys(identity_keeper_ptr self, std::size_t pool,
     return;
   }
   request(self, state.pools[pool], at::keys::value,
-          keyring_of(state.identity.trust))
+          keyring_of(state.core.identity().trust))
       .then(
           [=, ticket = state.ticket](const error& failure) {
             if (ticket != self->state.ticket)
@@ -247,77 +171,88 @@ void install_gossip_keys(identity_keeper_ptr self, std::size_t pool,
           [](caf::error&) {}); // the agent is stopping
 }
 
+// A server without a leader may list only some of the servers.
+void publish_servers(const identity_keeper_state& state,
+                     std::vector<std::string> listed) {
+  std::ranges::copy(state.core.identity().gossip_addresses,
+                    std::back_inserter(listed));
+  state.shared->enrollment.servers.store(
+      std::make_shared<const std::vector<std::string>>(std::move(listed)));
+}
+
 status accept_identity(identity_keeper_state& state, const remote_reply& reply,
                        const std::string& key) {
-  if (reply.failure.code != errc::ok)
-    return reply.failure;
-  auto received = model::decode_host_identity(reply.body);
-  if (!received)
-    return received.failure();
-  if (reply.status == outdated_identity_status)
-    received->servers.clear();
-  auto& identity = state.identity;
-  state.has_missed_keys |= state.rounds > 0 && received->trust.generation >
-                                                   identity.trust.generation;
-  const bool outdates =
-      outdates_certificate(identity.trust, received->trust, identity.host.role);
-  if (auto ok = update_identity(identity, *received); !ok)
+  auto received = reply.failure.code == errc::ok
+                      ? model::decode_host_identity(reply.body)
+                      : reply.failure;
+  if (auto ok = state.core.accept(state.attempt, received,
+                                  reply.status == outdated_identity_status);
+      !ok)
     return ok;
-  state.needs_certificate |= outdates;
+  publish_servers(state, received->gossip_addresses);
   if (!key.empty()) {
     if (auto pair = http::parse_key_pair(received->certificate, key); !pair)
       return pair.failure();
-    identity.certificate = received->certificate;
-    identity.key = key;
-    note_renewal(state);
+    take_certificate(state, received->certificate, key);
   }
   return install_identity(state);
 }
 
 enrollment_actor reach_enrollment(const identity_keeper_state& state,
+                                  const std::string& server,
                                   bool is_anonymous) {
-  if (state.server.empty())
+  if (server.empty())
     return state.own_server;
   return caf::actor_cast<enrollment_actor>(state.carrier->reach(
-      (is_anonymous ? io::anonymous_prefix : "") + state.server,
+      (is_anonymous ? io::anonymous_prefix : "") + server,
       enrollment_server_name,
       is_anonymous ? io::priority::control : io::priority::bulk));
+}
+
+// Followers refresh from their own state, so the leader would not see their
+// clocks otherwise.
+void report_clock(identity_keeper_ptr self) {
+  auto& state = self->state;
+  auto raft = state.shared->raft.current_leadership();
+  if (!state.own_server || !raft->has_remote_leader() ||
+      std::exchange(state.is_reporting_clock, true))
+    return;
+  remote_request message;
+  message.body =
+      encode_host_request(make_host_request(*state.config, state.credential));
+  auto done = [self](const auto&) { self->state.is_reporting_clock = false; };
+  request(self, reach_enrollment(state, raft->leader_address, false),
+          at::call::value, std::move(message))
+      .then(done, done);
 }
 
 status refresh_identity(identity_keeper_ptr self) {
   constexpr span response_time_max = std::chrono::seconds(15);
   auto& state = self->state;
-  const bool is_anonymous =
-      retries_anonymously(state.rounds, state.server, state.responders) ||
-      time_until_renewal(state.identity, wall_now()) <=
-          -state.identity.trust.certificate_ttl / 2;
-  auto server = reach_enrollment(state, is_anonymous);
+  state.attempt = state.core.plan(state.time->now(), wall_now());
+  const auto& attempt = state.attempt;
+  auto server = reach_enrollment(state, attempt.server, attempt.is_anonymous);
   if (!server)
     return fail(errc::unavailable, "no server is known; set retry_join");
   auto query = make_host_request(*state.config, state.credential);
-  query.generation = state.confirmed;
+  query.generation = attempt.generation;
+  query.wait = attempt.wait;
   std::string key;
-  if (!state.own_server && is_renewal_due(state)) {
+  if (attempt.requests_certificate) {
     auto csr = http::make_signing_request();
     if (!csr)
       return csr.failure();
     query.signing_request = csr->request;
     key = csr->key;
-  } else if (state.rounds == 0) {
-    query.wait =
-        std::clamp<span>(time_until_renewal(state.identity, wall_now()),
-                         std::chrono::milliseconds(500), host_wait_max);
   }
   remote_request message;
   message.body = encode_host_request(query);
   schedule_refresh(self, query.wait + response_time_max);
   state.pending = state.ticket;
-  auto on_reply = [self, key, is_anonymous,
+  auto on_reply = [self, key,
                    ticket = state.ticket](const remote_reply& reply) {
     if (ticket != self->state.ticket)
       return;
-    if (!is_anonymous && !self->state.server.empty())
-      self->state.responders.insert(self->state.server);
     if (auto ok = accept_identity(self->state, reply, key); !ok)
       fail_refresh(self, ok.failure());
     else
@@ -354,7 +289,7 @@ void on_identity_timer(identity_keeper_ptr self) {
   const auto& state = self->state;
   if (state.pending == state.ticket)
     fail_refresh(self, fail(errc::timed_out, "the server did not respond"));
-  else if (state.identity.is_founding)
+  else if (state.core.identity().is_founding)
     propose_first_trust(self);
   else if (auto ok = refresh_identity(self); !ok)
     fail_refresh(self, ok.failure());
@@ -362,48 +297,56 @@ void on_identity_timer(identity_keeper_ptr self) {
 
 void track_live_server(identity_keeper_ptr self,
                        const gossip::member_change& change) {
-  auto& state = self->state;
   const auto& member = change.who;
-  const bool had_none = state.live_servers.empty();
-  state.live_servers.erase(member.name);
-  if (change.what == gossip::change::reaped || !gossip::is_present(member) ||
-      !is_server(member) || member.name == state.identity.host.node)
-    return;
-  state.live_servers[member.name] = record_of(member).address;
-  // The outage is over, so the backoff starts again.
-  if (had_none && state.rounds > 2) {
-    state.rounds = 0;
-    state.untried.clear();
-    try_next_server(self);
+  auto sighting = model::server_sighting::none;
+  if (change.what != gossip::change::reaped && gossip::is_present(member)) {
+    if (is_server(member))
+      sighting = model::server_sighting::confirmed;
+    else if (is_unconfirmed_server(member))
+      sighting = model::server_sighting::claimed;
   }
+  if (auto pause = self->state.core.observe_member(
+          member.name, host_and_port(member.at.host, server_port(member)),
+          sighting))
+    pause_refresh(self, *pause);
+}
+
+// The work that must not wait for a server's response.
+void maintain_identity(identity_keeper_ptr self) {
+  auto& state = self->state;
+  if (auto ok = install_identity(state); !ok)
+    state.shared->jobs.fail(identity_job, ok.failure().text);
+  if (state.core.is_connected())
+    rejoin_servers(self);
+  report_clock(self);
+  state.time->remind(self,
+                     std::min(state.core.identity().trust.certificate_ttl / 8,
+                              model::refresh_pause_max),
+                     at::renew::value);
 }
 
 identity_keeper_actor::behavior_type
 identity_keeper(identity_keeper_ptr self,
                 const std::shared_ptr<identity_keeper_parts>& parts) {
   static_cast<identity_keeper_parts&>(self->state) = std::move(*parts);
-  self->state.needs_certificate = !self->state.own_server;
+  auto& core = self->state.core;
+  const auto& identity = self->state.identity;
+  core = {identity, random_seed()};
+  if (self->state.own_server) // it has just signed one
+    core.set_certificate(identity.certificate, identity.key,
+                         certificate_expiry(identity.certificate),
+                         self->state.time->now());
+  core.set_fallback_servers(fallback_servers(self));
   self->send(self->state.pools.front(), at::subscribe::value,
              caf::actor_cast<gossip_listener_actor>(self));
   self->send(self, at::renew::value);
-  try_next_server(self);
+  pause_refresh(self, core.choose_next_server());
   return {
       [=](at::tick, std::uint64_t ticket) {
         if (ticket == self->state.ticket)
           on_identity_timer(self);
       },
-      // The work that must not wait for a server's response.
-      [=](at::renew) {
-        auto& state = self->state;
-        if (auto ok = install_identity(state); !ok)
-          state.shared->jobs.fail(identity_job, ok.failure().text);
-        if (state.rounds == 0)
-          rejoin_servers(self);
-        state.time->remind(self,
-                           std::min(state.identity.trust.certificate_ttl / 8,
-                                    identity_pause_max),
-                           at::renew::value);
-      },
+      [=](at::renew) { maintain_identity(self); },
       [=](at::report, const pool_event& event) {
         if (const auto* change =
                 std::get_if<gossip::member_change>(&event.what))

@@ -2,7 +2,8 @@
 
 // Keeps an enrolled host's CAs, gossip keys and certificate current, with a
 // blocking request to one server. It depends on neither gossip nor a valid
-// certificate, because it has to repair both.
+// certificate, because it has to repair both. `model::identity_refresh`
+// decides.
 
 #include "actors/config/config.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
@@ -15,7 +16,7 @@
 namespace praetor::actors {
 
 struct identity_keeper_parts {
-  model::host_identity identity; // in use already
+  model::host_identity identity; // in use at the start
   std::string credential;
   std::shared_ptr<const agent_config> config;
   std::shared_ptr<const shared_state> shared;

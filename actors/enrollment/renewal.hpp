@@ -1,24 +1,13 @@
 #pragma once
 
-// How a host updates its identity, and when its certificate is due. No I/O.
+// The cryptography that `model::identity_refresh` leaves to its caller. No I/O.
 
 #include "protocol/model/enrollment/identity.hpp"
 
 namespace praetor::actors {
 
-/// Takes what a server has sent, except for the certificate. Fails if that is
-/// older than what the host has, so that a rotation is never undone.
-status update_identity(model::host_identity& identity,
-                       const model::host_identity& received);
-
-/// Whether the change of trust requires a new certificate.
-bool outdates_certificate(const model::cluster_trust& before,
-                          const model::cluster_trust& after,
-                          model::host_role role);
-
-/// Half of the lifetime is left for outages of the servers. Negative if the
-/// renewal is overdue.
-span time_until_renewal(const model::host_identity& identity, wall_ns now);
+/// In seconds since 1970; 0 if the PEM text has no certificate.
+std::int64_t certificate_expiry(const std::string& certificate);
 
 /// Gives a server a new key and certificate from its own copy of the CA.
 status renew_server_certificate(model::host_identity& identity,

@@ -5,6 +5,7 @@
 #include "actors/config/adoption_check.hpp"
 #include "actors/enrollment/adoption.hpp"
 #include "actors/enrollment/api_records.hpp"
+#include "actors/enrollment/record_times.hpp"
 #include "actors/enrollment/secrets.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/writes/submit.hpp"
@@ -53,7 +54,7 @@ void change_enrollment(
 
 status create_join_token(const open_request& to, const serving_parts& with,
                          const http::cluster_action& action,
-                         const model::cluster_trust& trust) {
+                         const storage::enrollment_table& table) {
   auto wanted = read_join_token_request(action.body, wall_now());
   if (!wanted)
     return wanted.failure();
@@ -62,7 +63,7 @@ status create_join_token(const open_request& to, const serving_parts& with,
     return secret.failure();
   auto& record = wanted->record;
   model::join_token token{.role = record.role,
-                          .ca_pin = trust.authorities.front().pin,
+                          .ca_pin = table.trust->authorities.front().pin,
                           .secret = to_hex(*secret),
                           .addresses = wanted->addresses};
   auto& addresses = token.addresses;
@@ -71,6 +72,9 @@ status create_join_token(const open_request& to, const serving_parts& with,
         with.readers->source().raft.current_leadership()->peer_addresses;
   std::erase(addresses, "");
   addresses.resize(std::min(addresses.size(), model::join_addresses_max));
+  record.created_at =
+      token_creation_time(table, record.created_at,
+                          with.readers->source().enrollment.witnessed_time);
   record.id = http::join_token_id(token.secret);
   record.secret_hash = http::join_secret_hash(token.secret);
   change_enrollment(to, with, model::join_token_create{record},
@@ -138,7 +142,7 @@ status run_cluster_action(const open_request& to, const serving_parts& with,
   else if (action.verb == cluster_verb::configure)
     return configure_cluster(to, with, action, *trust);
   else if (action.verb == cluster_verb::create_token)
-    return create_join_token(to, with, action, *trust);
+    return create_join_token(to, with, action, *state->enrollment);
   else if (action.verb == cluster_verb::list_tokens)
     to.answer(
         render_join_tokens(*state->enrollment, wall_now(), action.pretty));

@@ -18,21 +18,6 @@ constexpr job_kind adopted_trust_job{
     .problem = "Cannot accept enrolled hosts",
     .advice = "Correct this server's TLS and ACL settings, and restart it"};
 
-result<storage::host_ptr> authenticate_host(const storage::state& current,
-                                            const host_call& call) {
-  auto host =
-      storage::find_host(current, http::host_id_for(call.request.credential));
-  if (!host)
-    return fail(errc::unavailable, "the server has no record of this host");
-  if (host->revoked_at != 0)
-    return fail(errc::denied,
-                std::string("this host was revoked") +
-                    (host->is_replaced ? " while it was absent" : "") +
-                    "; to enroll it again, empty its data directory and use a "
-                    "new join token");
-  return host;
-}
-
 // An election must not move every host to another server.
 bool may_be_outdated(const enrollment_server_state& state) {
   constexpr span leaderless_max = std::chrono::seconds(3);
@@ -58,7 +43,8 @@ void confirm_generation(enrollment_server_ptr self,
 status refresh_host(enrollment_server_ptr self, host_call& call) {
   auto& state = self->state;
   auto current = state.shared->state.newest().shared();
-  auto found = authenticate_host(*current, call);
+  auto found =
+      authenticate_host(*current, call.request, may_be_outdated(state));
   if (!found)
     return found.failure();
   const auto& host = **found;
@@ -69,7 +55,9 @@ status refresh_host(enrollment_server_ptr self, host_call& call) {
       (renews && (++usage.renewals > host_renewals_per_second ||
                   !state.renewals.take(state.time->now()))))
     return fail(errc::unavailable, "the rate limit of renewals is exceeded");
-  auto wait = std::clamp(request.wait, span{}, host_wait_max);
+  if (host.node != state.config->node_name)
+    state.clocks.report(host.id, request.clock, state.time->now());
+  auto wait = std::clamp(request.wait, span{}, model::host_wait_max);
   const auto generation = storage::trust_of(*current)->generation;
   if (request.generation > host.generation &&
       request.generation <= generation) {
@@ -104,6 +92,8 @@ void follow_enrollment(enrollment_server_ptr self) {
                                 state.use_trust(*table->trust));
   }
   state.table = std::move(table);
+  state.shared->enrollment.witnessed_time =
+      state.clocks.reached(state.time->now());
   if (state.shared->raft.current_leadership()->leader_known)
     state.leader_seen_at = state.time->now();
 }
@@ -137,12 +127,11 @@ void track_name_holder(enrollment_server_state& state,
     state.members.erase(model::fold(member.name));
   else
     state.members[model::fold(member.name)] = holder;
-  // Any member can claim to be a server.
   if (!holder.is_alive || !holder.is_server)
     state.servers.erase(member.name);
   else if (state.servers.size() < server_list_max)
-    state.has_news |=
-        state.servers.insert_or_assign(member.name, record_of(member)).second;
+    state.has_news |= std::exchange(state.servers[member.name],
+                                    record_of(member)) != record_of(member);
 }
 
 enrollment_server_actor::behavior_type
@@ -198,7 +187,7 @@ enrollment_gate(io::pinned_ptr<enrollment_actor, enrollment_gate_state> self,
 result<model::host_identity>
 current_identity(const enrollment_server_state& state, const host_call& call) {
   auto current = state.shared->state.newest().shared();
-  auto host = authenticate_host(*current, call);
+  auto host = authenticate_host(*current, call.request, true);
   if (!host)
     return host.failure();
   auto identity = identity_for(*current->enrollment, **host);

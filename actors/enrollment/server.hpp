@@ -11,6 +11,7 @@
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/http/audit_trail.hpp"
 #include "protocol/base/token_bucket.hpp"
+#include "protocol/model/enrollment/clock_witnesses.hpp"
 
 #include <set>
 
@@ -62,6 +63,7 @@ struct enrollment_server_state : enrollment_server_parts {
   std::map<std::string, host_call> waiting;
   std::map<std::string, host_usage> usage; // since `usage_since`
   std::set<std::string> confirming;
+  model::clock_witnesses clocks;
   instant usage_since;
   bool has_news = false; // for the hosts in `waiting`
   std::optional<instant> leader_seen_at;

@@ -72,7 +72,7 @@ private:
   status check_new_host(const storage::state& current) const {
     const auto& state = self_->state;
     const auto& request = call_.request;
-    if (auto ok = storage::check_enrollment(current, host_); !ok)
+    if (auto ok = check_join_token(current, host_, request.clock); !ok)
       return ok;
     if (!request.datacenter.empty() && request.datacenter != host_.datacenter)
       return bad_input("datacenter must be that of the cluster, \"" +

@@ -4,7 +4,6 @@
 #include "actors/offline/new_server.hpp"
 #include "actors/offline/survivor.hpp"
 #include "http/pki/host_certificates.hpp"
-#include "protocol/base/strings.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
@@ -56,10 +55,6 @@ std::string enrollment_conflict(const http::cli::host_setup& setup,
   if (!setup.token ||
       http::join_token_id(setup.token->secret) == host.join_token_id)
     return {};
-  if (!pem_has_pin(http::ca_bundle_of(identity.trust) +
-                       join_with(identity.trust.lineage, "\n"),
-                   setup.token->ca_pin))
-    return "already belongs to a different cluster than the join token";
   if (setup.token->role != host.role)
     return "is already enrolled as a " + role + ", and cannot change its role";
   return {};

@@ -170,14 +170,20 @@ int reconfigure_unit(const http::cli::host_setup& setup,
   return code;
 }
 
-// For an enrolled host, `enroll_data_dir` only asks the servers whether it was
-// revoked, so the agent can keep running.
-int check_unit_not_revoked(const http::cli::host_setup& setup,
-                           const unit_plan& plan) {
+// The agent of an enrolled host is stopped only if the token changes its
+// identity.
+int repeat_unit_setup(const http::cli::host_setup& setup,
+                      const unit_plan& plan) {
+  constexpr int must_stop = 3;
   auto code = run_as_unit_user(plan.unit, [&] {
-    return report_setup(setup, enroll_data_dir(setup, plan.config));
+    auto ok = enroll_data_dir(setup, plan.config);
+    return !ok && ok.failure().cause == error_cause::data_dir_in_use
+               ? must_stop
+               : report_setup(setup, ok);
   });
-  return code ? *code : report_setup(setup, code.failure());
+  if (!code)
+    return report_setup(setup, code.failure());
+  return *code == must_stop ? reconfigure_unit(setup, plan) : *code;
 }
 
 status wait_until_joined(const agent_config& config) {
@@ -244,7 +250,7 @@ int set_up_unit(const http::cli::host_setup& setup) {
     return report_setup(setup, plan.failure());
   const bool is_unchanged =
       plan->data == host_data::enrolled && plan->settings == plan->previous;
-  const int code = is_unchanged ? check_unit_not_revoked(setup, *plan)
+  const int code = is_unchanged ? repeat_unit_setup(setup, *plan)
                                 : reconfigure_unit(setup, *plan);
   if (code != 0)
     return code;

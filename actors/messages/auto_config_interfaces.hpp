@@ -24,8 +24,6 @@ inline constexpr auto enrollment_server_name = caf::atom("enrollment");
 using enrollment_actor = caf::typed_actor<
     caf::replies_to<at::call, remote_request>::with<remote_reply>>;
 
-/// The longest time for which a server holds such a request.
-inline constexpr span host_wait_max = std::chrono::seconds(50);
 /// The status of a response from a server that may have missed changes.
 inline constexpr int outdated_identity_status = 203;
 

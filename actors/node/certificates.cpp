@@ -9,6 +9,7 @@
 #include "actors/config/intro_token.hpp"
 #include "actors/node/auto_config_server.hpp"
 #include "actors/node/parts.hpp"
+#include "http/pki/agent_certificates.hpp"
 #include "http/pki/maker.hpp"
 
 namespace praetor::actors {
@@ -66,6 +67,11 @@ status node_certificates::configure_links(tls_settings files) {
   for (const auto* identity : {&enrolled_, &more_})
     if (auto ok = add_signed(*identity, *own); !ok)
       return ok;
+  // Only outside programs need a client agent's chain, and servers would have
+  // to parse it in every handshake.
+  if (auto& chain = own->own.chain;
+      !enrolled_.certificate.empty() && http::is_of_client_agent(*chain[0]))
+    chain.resize(1);
   auto how = files;
   how.verify_server_hostname |= more_.names_servers;
   how.enrollment.enabled |= !enrolled_.authorities.empty();

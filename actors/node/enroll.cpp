@@ -7,6 +7,8 @@
 #include "actors/config/identity_files.hpp"
 #include "actors/config/identity_settings.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/enrollment/admission.hpp"
+#include "actors/enrollment/rejoin.hpp"
 #include "actors/enrollment/secrets.hpp"
 #include "actors/gossip/auto_join.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
@@ -85,27 +87,33 @@ identity_result found_cluster(agent_config config, span certificate_ttl,
 
 bool is_join_rejection(const error& failure) {
   return failure.code == errc::denied || failure.code == errc::conflict ||
-         failure.code == errc::bad_input;
+         failure.code == errc::bad_input || failure.code == errc::not_found;
 }
+
+constexpr span join_call_timeout = std::chrono::seconds(30);
 
 struct join_attempts {
   std::vector<std::string> addresses;
   int default_port = 0;
-  remote_request request;
+  model::host_request request;
   agent_events* events = nullptr;
   caf::actor_system* system = nullptr;
   io::carrier* carrier = nullptr;
   http::cloud::lookup_throttle throttle;
-  span call_timeout = std::chrono::seconds(30);
+  span call_timeout = join_call_timeout;
   bool rejects_foreign = true;
 
   // A failure of the connection is `errc::io`.
   identity_result call(const std::string& address) const {
+    auto stamped = request;
+    stamped.clock = wall_now();
+    remote_request message;
+    message.body = encode_host_request(stamped);
     remote_reply reply;
     const caf::scoped_actor self(*system);
     self->request(carrier->reach(address, enrollment_server_name,
                                  io::priority::control),
-                  call_timeout, at::call::value, request)
+                  call_timeout, at::call::value, message)
         .receive([&](const remote_reply& received) { reply = received; },
                  [&](const caf::error& cause) {
                    reply.failure =
@@ -140,7 +148,9 @@ struct join_attempts {
       if (auto last = carrier->last_failure(address);
           last && last->cause == error_cause::foreign_ca)
         foreign = address;
-      if (failure.code == errc::io)
+      // A temporary failure of another server is a reason to try again.
+      if (failure.code == errc::io ||
+          (failure.code == disputed_expiry && cause.code != errc::io))
         failure = cause;
       if (auto ok = pause({}); !ok)
         return ok.failure();
@@ -162,7 +172,8 @@ struct join_attempts {
     for (span delay = std::chrono::milliseconds(250);;
          delay = std::min(delay * 2, delay_max)) {
       auto identity = try_each_server();
-      if (identity || is_join_rejection(identity.failure()))
+      if (identity || is_join_rejection(identity.failure()) ||
+          identity.failure().code == disputed_expiry)
         return identity;
       if (timeout > span{} &&
           std::chrono::steady_clock::now() - start > timeout)
@@ -176,17 +187,18 @@ struct join_attempts {
 
 identity_result
 call_token_servers(agent_config config, const model::join_token& token,
-                   agent_events& events, const model::host_request& request,
+                   agent_events& events,
                    const std::function<identity_result(join_attempts&)>& run) {
   auto tls = std::make_shared<io::link_tls>(config.domain);
   if (auto ok = tls->trust_only(token.ca_pin, config.tls.rpc); !ok)
     return ok.failure();
+  if (auto saved = load_host_identity(config.data_dir))
+    tls->set_revoked_servers(saved->revoked_servers);
   join_attempts attempts;
   attempts.addresses = token.addresses;
   std::ranges::copy(configured_servers(config),
                     std::back_inserter(attempts.addresses));
   attempts.default_port = config.ports.server;
-  attempts.request.body = encode_host_request(request);
   attempts.events = &events;
   config.server = false; // the carrier must not listen
   identity_result identity(std::in_place);
@@ -200,32 +212,9 @@ call_token_servers(agent_config config, const model::join_token& token,
   return identity;
 }
 
-// A new token suggests that the operator expects a new enrollment. The host
-// must still start while the servers are down.
-status check_not_revoked(const agent_config& config,
-                         const model::join_token& token, agent_events& events,
-                         const model::host_identity& identity) {
-  auto credential = load_host_credential(config.data_dir);
-  // The holder of a retired CA must not get the credential.
-  if (!credential ||
-      http::join_token_id(token.secret) == identity.host.join_token_id ||
-      std::ranges::count(identity.trust.authorities, token.ca_pin,
-                         &model::agent_ca::pin) == 0)
-    return {};
-  auto reply = call_token_servers(
-      config, token, events, make_host_request(config, *credential),
-      [](join_attempts& attempts) {
-        attempts.call_timeout = std::chrono::seconds(3);
-        attempts.rejects_foreign = false;
-        return attempts.try_each_server();
-      });
-  return reply || !is_join_rejection(reply.failure()) ? status()
-                                                      : reply.failure();
-}
-
 identity_result request_identity(const agent_config& config,
                                  const model::join_token& token,
-                                 agent_events& events, span timeout,
+                                 join_attempts& attempts, span timeout,
                                  model::host_request request) {
   auto csr = http::make_signing_request();
   if (!csr)
@@ -240,15 +229,63 @@ identity_result request_identity(const agent_config& config,
   request.agent_token = agent_secret(first_tokens(config));
   if (config.datacenter != agent_config().datacenter)
     request.datacenter = config.datacenter;
-  auto identity = call_token_servers(
-      config, token, events, request,
-      [&](join_attempts& attempts) { return attempts.retry(timeout); });
+  attempts.request = std::move(request);
+  attempts.call_timeout = join_call_timeout;
+  attempts.rejects_foreign = true;
+  auto identity = attempts.retry(timeout);
   if (identity) {
     identity->key = csr->key;
     identity->token_addresses = token.addresses;
     identity->is_founding = false;
   }
   return identity;
+}
+
+identity_result query_token_servers(join_attempts& attempts,
+                                    const model::host_request& request) {
+  attempts.request = request;
+  attempts.call_timeout = std::chrono::seconds(3);
+  attempts.rejects_foreign = false;
+  // The join fails unless the cluster ID is confirmed, so that outlasts an
+  // election.
+  return request.cluster_id.empty() ? attempts.try_each_server()
+                                    : attempts.retry(std::chrono::seconds(5));
+}
+
+// The agent may still be running, which matters only if the identity changes.
+status repeat_enrollment(const agent_config& config,
+                         const model::join_token& token, agent_events& events,
+                         span timeout, const model::host_identity& saved) {
+  auto credential = load_host_credential(config.data_dir);
+  if (!credential)
+    return credential.failure();
+  auto lock = storage::directory_lock::take(config.data_dir);
+  auto not_locked = [&] {
+    return fail(lock.failure().code, lock.failure().text,
+                error_cause::data_dir_in_use);
+  };
+  auto rejoin = [&](join_attempts& attempts) {
+    rejoin_calls calls;
+    calls.query = std::bind_front(query_token_servers, std::ref(attempts));
+    calls.enroll = [&]() -> identity_result {
+      if (!lock)
+        return not_locked();
+      auto request = make_host_request(config, *credential);
+      request.node = saved.host.node;
+      return request_identity(config, token, attempts, timeout, request);
+    };
+    return rejoin_cluster(saved, *credential, token, calls);
+  };
+  auto identity = call_token_servers(config, token, events, rejoin);
+  if (!identity)
+    return identity.failure();
+  if (*identity == saved)
+    return {};
+  if (!lock)
+    return not_locked();
+  if (auto settings = host_defaults(*identity, config.data_dir); !settings)
+    return settings.failure();
+  return save_host_identity(config.data_dir, *identity);
 }
 
 } // namespace
@@ -267,7 +304,7 @@ status init_cluster(const agent_config& config, span certificate_ttl) {
 status join_cluster(const agent_config& config, const model::join_token& token,
                     agent_events& events, span timeout) {
   if (auto identity = load_host_identity(config.data_dir))
-    return check_not_revoked(config, token, events, *identity);
+    return repeat_enrollment(config, token, events, timeout, *identity);
   if (config.server && token.role == model::host_role::client)
     return fail(errc::denied, "a client token cannot enroll a server; create a "
                               "token with -role=server");
@@ -275,8 +312,10 @@ status join_cluster(const agent_config& config, const model::join_token& token,
   if (config.bootstrap &&
       !std::filesystem::exists(config.data_dir + "/raft", ignored))
     return bad_input("bootstrap would create a second cluster; remove it");
-  return create_identity(config, [&](model::host_request request) {
-    return request_identity(config, token, events, timeout, std::move(request));
+  return create_identity(config, [&](const model::host_request& request) {
+    return call_token_servers(config, token, events, [&](auto& attempts) {
+      return request_identity(config, token, attempts, timeout, request);
+    });
   });
 }
 

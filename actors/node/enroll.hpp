@@ -14,9 +14,10 @@ namespace praetor::actors {
 /// nothing if the directory has a server's identity.
 status init_cluster(const agent_config& config, span certificate_ttl);
 
-/// Enrolls at the token's addresses or those of `retry_join`. Changes nothing
-/// if the directory has an identity. A rejection fails at once. Other failures
-/// are logged and retried until a signal arrives or `timeout` (0: none) passes.
+/// Enrolls at the token's addresses or those of `retry_join`. A rejection fails
+/// at once. Other failures are logged and retried until a signal arrives or
+/// `timeout` (0: none) passes. For a directory that has an identity, see
+/// `rejoin_cluster`; a change of it requires that the agent is stopped.
 status join_cluster(const agent_config& config, const model::join_token& token,
                     agent_events& events, span timeout);
 

@@ -10,6 +10,7 @@
 #include "actors/enrollment/server.hpp"
 #include "actors/node/parts.hpp"
 #include "http/pki/host_certificates.hpp"
+#include "protocol/base/strings.hpp"
 
 namespace praetor::actors {
 
@@ -28,7 +29,7 @@ status node::parts::open_identity() {
   auto credential = load_host_credential(config.data_dir);
   if (!credential)
     return credential.failure();
-  // The saved certificate may have expired, and Raft needs a valid one.
+  // The saved certificate may have expired, or have another address.
   if (config.server)
     if (auto ok =
             renew_server_certificate(*identity, make_host_request(config, {}),
@@ -40,8 +41,13 @@ status node::parts::open_identity() {
   enrolled->credential = *std::move(credential);
   enrolled->use = [this](const model::host_identity& current) {
     certificates.links()->set_revoked_servers(current.revoked_servers);
+    auto chain = current.certificate;
+    if (config.server)
+      certificates.links()->set_restored_cas(restored_ca_pins(current.trust));
+    else // as on servers, programs that have an earlier CA can then verify it
+      chain += join_with(current.trust.lineage, "");
     return certificates.use_enrolled(
-        {.certificate = current.certificate,
+        {.certificate = chain,
          .key = current.key,
          .authorities = http::ca_bundle_of(current.trust)},
         http);
@@ -71,6 +77,7 @@ caf::actor node::parts::serve_enrollment() {
       if (auto ok = check_adoption(*live_config->load(), trust.authorities[0]);
           !ok)
         return ok;
+      certificates.links()->set_restored_cas(restored_ca_pins(trust));
       signed_identity adopted;
       adopted.authorities = http::ca_bundle_of(trust);
       return certificates.use_enrolled(adopted, http);

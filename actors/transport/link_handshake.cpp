@@ -1,14 +1,26 @@
 // The TLS input of a `link` connection: the handshake, the check of the peer's
 // certificate, and decryption.
 
+#include "actors/base/wall_clock.hpp"
 #include "actors/net/socket_state.hpp"
 #include "actors/transport/link_connection.hpp"
+#include "protocol/base/duration.hpp"
 
 namespace praetor::actors::io {
 namespace {
 
 /// Input up to this size can hold an alert, but no key exchange.
 constexpr std::size_t tls_alert_bytes_max = 40;
+
+std::string clock_hint(long verdict) {
+  if (verdict != X509_V_ERR_CERT_NOT_YET_VALID &&
+      verdict != X509_V_ERR_CERT_HAS_EXPIRED)
+    return {};
+  // Only whole hours, because every new text of a failure is logged.
+  constexpr int hour = 3600;
+  return ", and compare the clocks: this host's is in the hour from " +
+         format_time(wall_seconds() / hour * hour);
+}
 
 } // namespace
 
@@ -122,8 +134,9 @@ status connection::check_peer() {
   kind_ = kind;
   is_verified_ = SSL_get_verify_mode(secure_->raw()) != SSL_VERIFY_NONE;
   credentials_ = credentials_of_peer(*secure_->raw());
-  if (tls.is_revoked(credentials_))
-    return fail(errc::denied, "tls: the peer's certificate is revoked");
+  if (auto ok = tls.check_host(*secure_->raw(), credentials_, wall_seconds());
+      !ok)
+    return ok;
   if (kind == peer_kind::service)
     return fail(errc::denied, "tls: the peer presented a service mesh "
                               "certificate, not an agent certificate");
@@ -148,7 +161,8 @@ status connection::on_secure() {
       !secure_->failure().empty() && verdict != X509_V_OK)
     return fail(errc::denied, "tls: " + secure_->failure() + ": " +
                                   X509_verify_cert_error_string(verdict) +
-                                  "; check ca_file and the peer's cert_file");
+                                  "; check ca_file and the peer's cert_file" +
+                                  clock_hint(verdict));
   if (!secure_->failure().empty())
     return fail(errc::denied, "tls: " + secure_->failure());
   return text.empty() ? status() : on_bytes(text);

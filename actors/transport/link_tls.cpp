@@ -2,6 +2,7 @@
 
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/host_certificates.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/model/query.hpp"
 
 #include <openssl/x509v3.h>
@@ -19,6 +20,18 @@ praetor::io::tls_ptr make_end(SSL_CTX* kind, void (*take_side)(SSL*)) {
   if (made)
     take_side(made.get());
   return made;
+}
+
+// The replicated state decides whether an enrolled host is trusted, so that no
+// clock can lock it out. See also `link_tls::check_host`.
+int verify_host_chain(X509_STORE_CTX* context, void*) {
+  if (auto* leaf = X509_STORE_CTX_get0_cert(context);
+      leaf != nullptr && !http::host_id_of(*leaf).empty()) {
+    auto* parameters = X509_STORE_CTX_get0_param(context);
+    X509_VERIFY_PARAM_clear_flags(parameters, X509_V_FLAG_USE_CHECK_TIME);
+    X509_VERIFY_PARAM_set_flags(parameters, X509_V_FLAG_NO_CHECK_TIME);
+  }
+  return X509_verify_cert(context) == 1 ? 1 : 0;
 }
 
 // Without an authority, nobody can be told from others: an agent that has no
@@ -53,7 +66,7 @@ int verify_pinned_chain(X509_STORE_CTX* context, void* pin) {
   bool is_valid = false;
   if (sk_X509_num(anchors) > 0) {
     X509_STORE_CTX_set0_trusted_stack(context, anchors);
-    is_valid = X509_verify_cert(context) == 1;
+    is_valid = verify_host_chain(context, nullptr) == 1;
   } else {
     X509_STORE_CTX_set_error(context, X509_V_ERR_APPLICATION_VERIFICATION);
   }
@@ -118,6 +131,9 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
         (how.issues_certificates() || how.enrollment.enabled))
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_PEER, nullptr); // or show none
   }
+  for (auto* context : {out.get(), asking.get(), in.get()})
+    if (context != nullptr && how.enrollment.enabled)
+      SSL_CTX_set_cert_verify_callback(context, verify_host_chain, nullptr);
   std::vector<std::string> pins;
   pins.reserve(own.authorities.size());
   for (const auto& authority : own.authorities)
@@ -243,6 +259,40 @@ bool link_tls::is_revoked(const peer_credentials& peer) const {
   const std::scoped_lock lock(mutex_);
   return (revoked_hosts_ && revoked_hosts_(peer.host_id)) ||
          std::ranges::count(revoked_servers_, peer.host_id) > 0;
+}
+
+void link_tls::set_enrolled_hosts(
+    std::function<bool(std::string_view)> contains) {
+  const std::scoped_lock lock(mutex_);
+  enrolled_hosts_.swap(contains);
+}
+
+void link_tls::set_restored_cas(std::vector<std::string> pins) {
+  const std::scoped_lock lock(mutex_);
+  restored_cas_ = std::move(pins);
+}
+
+status link_tls::check_host(const SSL& connection, const peer_credentials& peer,
+                            std::int64_t now) const {
+  if (is_revoked(peer))
+    return fail(errc::denied, "tls: the peer's certificate is revoked");
+  const bool is_server = kind_of(connection) == peer_kind::server;
+  const std::scoped_lock lock(mutex_);
+  if (is_server && std::ranges::count(restored_cas_, peer.ca_pin) > 0)
+    return fail(errc::denied,
+                "tls: the peer is a server from before the restore");
+  // A server has the CA's key, so the expiry of its certificate means nothing.
+  if (is_server || peer.host_id.empty() || !enrolled_hosts_ ||
+      enrolled_hosts_(peer.host_id))
+    return {};
+  auto expiry =
+      http::validity_of(*SSL_get0_peer_certificate(&connection)).before;
+  if (now < expiry)
+    return {};
+  return fail(errc::denied,
+              "tls: the peer is not enrolled, and its certificate expired at " +
+                  format_time(expiry) + "; this host's clock shows " +
+                  format_time(now));
 }
 
 bool link_tls::has_retired_ca(const peer_credentials& peer) const {

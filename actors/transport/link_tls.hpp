@@ -92,6 +92,14 @@ public:
   /// two setters is called: reloading CA files leaves connections open.
   bool has_retired_ca(const peer_credentials& peer) const;
 
+  void set_enrolled_hosts(std::function<bool(std::string_view)> contains);
+  /// These CAs verify only client agents.
+  void set_restored_cas(std::vector<std::string> pins);
+  /// After the handshake, rejects revoked hosts, servers of a restored CA, and
+  /// expired certificates of unknown hosts. `now` is in seconds since 1970.
+  status check_host(const SSL& connection, const peer_credentials& peer,
+                    std::int64_t now) const;
+
 private:
   const std::string suffix_; // ".consul"
   mutable std::mutex mutex_;
@@ -109,6 +117,8 @@ private:
   std::vector<std::string> ca_pins_;
   std::function<bool(std::string_view)> revoked_hosts_;
   std::vector<std::string> revoked_servers_;
+  std::function<bool(std::string_view)> enrolled_hosts_;
+  std::vector<std::string> restored_cas_;
 };
 
 } // namespace praetor::actors::io

@@ -17,8 +17,9 @@ namespace praetor::http {
 namespace {
 
 constexpr std::int64_t agent_ca_seconds = std::int64_t{3650} * 24 * 3600;
-/// Certificates are backdated for hosts whose clocks are behind.
-constexpr std::int64_t host_clock_skew_seconds = 300;
+/// Trust comes from the CA's key. A later start would only lock out outside
+/// programs and older agents whenever a clock is wrong.
+constexpr std::int64_t host_certificate_start = 0;
 constexpr std::string_view host_name_prefix = "praetor host ";
 
 // Empty after a failure, which matches no stored pin or ID.
@@ -51,7 +52,7 @@ result<std::string> endorse_agent_ca(const std::string& pem,
   auto* subject = subjects.front().get();
   certificate_maker maker{private_key_ptr(X509_get_pubkey(subject))};
   static_cast<void>(maker.number());
-  maker.valid(validity_of(*subject).after, validity_of(*subject).before);
+  maker.valid(host_certificate_start, validity_of(*subject).before);
   maker.copy_subject(*subject);
   maker.extend({{NID_authority_key_identifier, "keyid,issuer"}},
                issuer->chain.front().get());
@@ -65,23 +66,24 @@ result<std::string> endorse_agent_ca(const std::string& pem,
 
 // After a restore, some hosts and join tokens know only a CA that is not in the
 // lineage. TLS verifiers need one linear chain, so that CA is added at the end.
-result<std::string> server_chain(const model::cluster_trust& trust) {
+result<std::vector<std::string>>
+server_chain(const model::cluster_trust& trust) {
   auto chain = trust.lineage;
   std::set<std::string> pins;
   for (const auto& certificate : parse_certificates(join_with(chain, "")))
     pins.insert(pin_of(*certificate));
   for (const auto& ca : trust.authorities) {
-    if (pins.contains(ca.pin))
+    if (pins.contains(ca.pin) || ca.key.empty())
       continue;
     if (!chain.empty()) {
       auto link = endorse_agent_ca(chain.back(), ca);
       if (!link)
-        return link;
+        return link.failure();
       chain.back() = *link;
     }
     chain.push_back(ca.certificate);
   }
-  return join_with(chain, "");
+  return chain;
 }
 
 result<subject_names> host_names(const model::cluster_trust& trust,
@@ -122,7 +124,7 @@ result<subject_names> host_names(const model::cluster_trust& trust,
 result<model::agent_ca> make_agent_ca(std::int64_t now) {
   certificate_maker maker;
   maker.name("praetor Agent CA " + maker.number());
-  maker.valid(now - host_clock_skew_seconds, now + agent_ca_seconds);
+  maker.valid(host_certificate_start, now + agent_ca_seconds);
   maker.extend({{NID_subject_key_identifier, "hash"}}, maker.one());
   auto issued = sign_agent_ca(maker, maker.one(), maker.key());
   if (!issued)
@@ -164,6 +166,46 @@ status activate_agent_ca(model::cluster_trust& trust, std::string_view pin) {
   return {};
 }
 
+bool is_in_lineage(const model::cluster_trust& trust, std::string_view pin) {
+  return std::ranges::any_of(
+      parse_certificates(join_with(trust.lineage, "")),
+      [&](const auto& certificate) { return pin_of(*certificate) == pin; });
+}
+
+status succeed_agent_cas(model::cluster_trust& backup,
+                         const model::cluster_trust& running) {
+  const auto& signer = backup.authorities.front();
+  if (is_in_lineage(running, signer.pin)) {
+    backup.authorities = running.authorities;
+    backup.lineage = running.lineage;
+    return {};
+  }
+  // Hosts could verify neither a loop, nor a chain beyond a path length limit.
+  auto parsed = parse_certificates(signer.certificate);
+  if (parsed.empty() || X509_get_pathlen(parsed.front().get()) == 0 ||
+      running.lineage.empty() ||
+      is_in_lineage(backup, running.authorities.front().pin))
+    return {};
+  auto lineage = running.lineage;
+  lineage.resize(std::min(lineage.size(), ca_lineage_max / 2));
+  auto link = endorse_agent_ca(lineage.back(), signer);
+  auto earlier = server_chain(backup);
+  if (!link || !earlier)
+    return link ? earlier.failure() : link.failure();
+  lineage.back() = *link;
+  lineage.insert(lineage.end(), earlier->begin(), earlier->end());
+  lineage.resize(std::min(lineage.size(), ca_lineage_max));
+  auto authorities = running.authorities;
+  // A rotation needs one free place.
+  for (const auto& ca : backup.authorities)
+    if (authorities.size() + 1 < model::agent_cas_max &&
+        !trusts_ca(running, ca.pin))
+      authorities.push_back({ca.pin, ca.certificate, ""});
+  backup.authorities = std::move(authorities);
+  backup.lineage = std::move(lineage);
+  return {};
+}
+
 result<std::string> issue_host_certificate(const model::cluster_trust& trust,
                                            const model::host_record& host,
                                            const model::host_request& request,
@@ -184,7 +226,7 @@ result<std::string> issue_host_certificate(const model::cluster_trust& trust,
   static_cast<void>(maker.number());
   maker.name(std::string(host_name_prefix) + host.id);
   // `now` is rounded down, which would shorten a TTL of a few seconds.
-  maker.valid(now - host_clock_skew_seconds,
+  maker.valid(host_certificate_start,
               now + 1 + (trust.certificate_ttl / std::chrono::seconds(1)));
   maker.extend({{NID_key_usage, "critical,digitalSignature"},
                 {NID_ext_key_usage, "serverAuth,clientAuth"},
@@ -202,8 +244,8 @@ result<std::string> issue_host_certificate(const model::cluster_trust& trust,
     return issued->certificate;
   auto chain = server_chain(trust);
   if (!chain)
-    return chain;
-  return issued->certificate + *chain;
+    return chain.failure();
+  return issued->certificate + join_with(*chain, "");
 }
 
 std::string ca_bundle_of(const model::cluster_trust& trust) {

@@ -18,6 +18,11 @@ result<model::agent_ca> import_agent_ca(const issued_pair& pem,
 /// Makes a trusted CA the signing one, and extends the lineage. It does not
 /// change the generation.
 status activate_agent_ca(model::cluster_trust& trust, std::string_view pin);
+bool is_in_lineage(const model::cluster_trust& trust, std::string_view pin);
+/// For a restore into new servers: makes their CA the successor of the backup's
+/// CAs, which lose their keys. Changes nothing if hosts could not verify that.
+status succeed_agent_cas(model::cluster_trust& backup,
+                         const model::cluster_trust& running);
 
 /// Signs the request's key, for the role and name in `host`. Returns PEM, for a
 /// server with the lineage.

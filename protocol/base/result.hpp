@@ -37,6 +37,7 @@ enum class errc : unsigned char {
 enum class error_cause : unsigned char {
   other,
   agent_rate_limit,   // `limits.rpc_rate` has rejected a request
+  data_dir_in_use,    // a repeated join must stop the agent first
   foreign_ca,         // a server's CA is not that of the join token
   invalid_template,   // an ACL template, or a link to one
   no_private_address, // the host has no private IPv4 address, or several

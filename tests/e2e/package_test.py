@@ -160,6 +160,12 @@ def join_under_systemd(machine, role):
     contains(machine.run(join).ok().out, f"is already a {role}")
     machine.run("systemctl is-enabled praetor").ok()
     if role == "client":
+        for restarts in True, False:  # only the first token has a new address
+            show_pid = "systemctl show -p MainPID praetor"
+            before = machine.run(show_pid).out
+            machine.run(f"{token('create')} -role=client -address=127.0.0.2 "
+                        f">good && {join}").ok()
+            equal(machine.run(show_pid).out != before, restarts, "a restart")
         machine.run("praetor cluster revoke -data-dir=/root/peer client && "
                     f"{token('create')} -role=client >good").ok()
         contains(machine.run(join).err, "this host was revoked")

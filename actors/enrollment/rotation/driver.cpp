@@ -22,6 +22,7 @@ struct rotation_driver_state : rotation_driver_deps {
   instant generation_seen_at;
   instant next_survey_at;
   std::int64_t ca_due_at = 0; // seconds since 1970
+  model::rotated_keys due;    // for an automatic rotation
 };
 
 } // namespace praetor::actors
@@ -85,21 +86,25 @@ void execute_rotation_step(rotation_driver_ptr self,
 
 // Fails if the work is stalled.
 result<model::rotation_step>
-plan_rotation_step(const model::cluster_trust& trust,
+plan_rotation_step(const rotation_driver_state& state,
+                   const model::cluster_trust& trust,
                    const model::rotation_survey& survey) {
   using kind = model::rotation_step::kind;
   auto progress = model::rotation_of(trust);
   if (progress.is_done()) {
-    auto next = model::request_rotation(trust, survey, {.ca = true}, false);
+    auto next = model::request_rotation(trust, survey, state.due, false);
     if (!next)
       return fail(errc::conflict,
-                  "the CA expires soon, but " + next.failure().text);
+                  "a rotation is due, but " + next.failure().text);
     return model::rotation_step{
         kind::propose, {}, model::trust_update{*std::move(next)}};
   }
+  // With a clock that is behind, the new CA would expire early.
+  auto now =
+      std::max(wall_now(), state.shared->enrollment.witnessed_time.load());
   auto step = model::next_rotation_step(
       trust, survey,
-      {[] { return http::make_agent_ca(wall_seconds()); },
+      {[now] { return http::make_agent_ca(now / std::nano::den); },
        http::activate_agent_ca, make_rotated_gossip_key});
   if (!step || step->action != kind::wait)
     return step;
@@ -123,9 +128,9 @@ void drive_rotation(rotation_driver_ptr self, const cluster_view& raft) {
     state.is_busy = false;
     return;
   }
-  auto survey = survey_rotation(*newest, raft, state.shared->gossip);
+  auto survey = survey_rotation(*newest, raft, *state.shared);
   survey.waited = state.time->now() - state.generation_seen_at;
-  auto step = plan_rotation_step(*trust, survey);
+  auto step = plan_rotation_step(state, *trust, survey);
   if (!step) {
     state.next_survey_at = state.time->now() + rotation_slow_tick;
     finish_rotation_step(self, step.failure());
@@ -153,6 +158,24 @@ void observe_generation(rotation_driver_state& state,
               progress.running.gossip);
 }
 
+bool is_rotation_due(rotation_driver_state& state,
+                     const storage::enrollment_table& table) {
+  const auto now = state.time->now();
+  model::rotation_triggers triggers{.ca_due_at = state.ca_due_at,
+                                    .own_clock = wall_seconds(),
+                                    .waited = now - state.generation_seen_at};
+  if (triggers.own_clock >= state.ca_due_at ||
+      table.trust->authorities.size() > 1)
+    survey_triggers(table, state.shared->enrollment.witnessed_time, triggers);
+  auto keys = model::automatic_rotation(*table.trust, triggers);
+  state.due = keys ? *keys : model::rotated_keys();
+  if (state.due.any())
+    return true;
+  state.shared->jobs.report(rotation_job, keys);
+  state.next_survey_at = now + rotation_slow_tick;
+  return false;
+}
+
 void follow_enrollment(rotation_driver_ptr self,
                        const storage::enrollment_table& table) {
   auto& state = self->state;
@@ -160,6 +183,9 @@ void follow_enrollment(rotation_driver_ptr self,
       [revoked = table.revoked](std::string_view id) {
         return revoked.find(id) != nullptr;
       });
+  state.links->set_enrolled_hosts([hosts = table.hosts](std::string_view id) {
+    return hosts.find(id) != nullptr;
+  });
   auto progress = model::rotation_of(*table.trust);
   if (std::ranges::count(progress.revoking, state.host_id) > 0 &&
       !state.shared->shutdown.is_draining()) {
@@ -174,8 +200,8 @@ void follow_enrollment(rotation_driver_ptr self,
   if (state.is_busy)
     return;
   observe_generation(state, *table.trust, progress);
-  if ((progress.is_done() && wall_seconds() < state.ca_due_at) ||
-      state.time->now() < state.next_survey_at)
+  if (state.time->now() < state.next_survey_at ||
+      (progress.is_done() && !is_rotation_due(state, table)))
     return;
   state.is_busy = true;
   request(self, state.raft, at::members::value, false)

@@ -39,8 +39,7 @@ private:
     const auto* trust = storage::trust_of(*state);
     if (trust == nullptr)
       return fail(errc::conflict, "the cluster has no enrolled hosts");
-    auto survey =
-        survey_rotation(*state, raft, with_->readers->source().gossip);
+    auto survey = survey_rotation(*state, raft, with_->readers->source());
     if (action_.verb == http::cluster_action::verb_of::revoke_host)
       return revoke(*state, survey);
     if (action_.verb == http::cluster_action::verb_of::rotate)

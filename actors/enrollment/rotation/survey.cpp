@@ -1,6 +1,7 @@
 #include "actors/enrollment/rotation/survey.hpp"
 
 #include "actors/base/wall_clock.hpp"
+#include "actors/enrollment/record_times.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/enrollment/table.hpp"
 
@@ -59,10 +60,11 @@ std::string rotation_obstacle(const storage::state& state,
 
 model::rotation_survey survey_rotation(const storage::state& state,
                                        const cluster_view& raft,
-                                       const gossip_status& gossip) {
+                                       const shared_state& node) {
   model::rotation_survey survey;
-  survey.now = wall_now();
-  survey.obstacle = rotation_obstacle(state, gossip);
+  survey.now = revocation_time(*state.enrollment, wall_now(),
+                               node.enrollment.witnessed_time);
+  survey.obstacle = rotation_obstacle(state, node.gossip);
   auto progress = model::rotation_of(*state.enrollment->trust);
   for (const auto& id : progress.revoking)
     if (auto host = storage::find_host(state, id))
@@ -83,6 +85,20 @@ model::rotation_survey survey_rotation(const storage::state& state,
     return true;
   });
   return survey;
+}
+
+void survey_triggers(const storage::enrollment_table& table, wall_ns witnessed,
+                     model::rotation_triggers& triggers) {
+  auto hosts = table.hosts.values("");
+  triggers.have_all_confirmed =
+      std::ranges::all_of(hosts, [&](const auto& host) {
+        return host->generation >= table.trust->generation;
+      });
+  // A single server has no witness, but may have adopted a CA that was old.
+  if (witnessed == 0 && !hosts.empty())
+    witnessed = std::ranges::min(hosts, {}, &model::host_record::enrolled_at)
+                    ->enrolled_at;
+  triggers.witnessed = witnessed / std::nano::den;
 }
 
 } // namespace praetor::actors

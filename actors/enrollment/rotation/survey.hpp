@@ -10,6 +10,10 @@ namespace praetor::actors {
 /// `raft` must come from the leader.
 model::rotation_survey survey_rotation(const storage::state& state,
                                        const cluster_view& raft,
-                                       const gossip_status& gossip);
+                                       const shared_state& node);
+
+/// Sets the triggers that depend on the hosts.
+void survey_triggers(const storage::enrollment_table& table, wall_ns witnessed,
+                     model::rotation_triggers& triggers);
 
 } // namespace praetor::actors

@@ -118,8 +118,20 @@ int conclude_rotation(call& c, const result<json::value>& progress,
     c.say("Missing hosts, which get the new keys when they return: " + names);
   if (auto names = rotation_hosts(*progress, "Waiting"); !names.empty())
     c.say("Live hosts that have not confirmed the new keys: " + names);
-  return c.say("Earlier backups have the old keys. Save a new one with "
-               "'praetor snapshot save FILE'.");
+  return 0;
+}
+
+void explain_new_ca(call& c, const client::client& api) {
+  auto cluster = call_cluster(api, "GET", "");
+  if (auto expiry = cluster ? text_of(*cluster, "PreviousCANotAfter") : "";
+      !expiry.empty())
+    c.say("Programs that have the previous CA file keep working until " +
+          expiry +
+          ", or for 14 more CA rotations. Replace that file before then.");
+  c.say(
+      "If scheduled backups are enabled, the leader saves one now. Restoring "
+      "an "
+      "earlier one into new servers requires a new join on each client agent.");
 }
 
 void declare_rotation_timeout(call& c, span& timeout) {
@@ -145,8 +157,11 @@ int rotate_cluster_key(call& c, const char* field, const std::string& name) {
   if (auto accepted = fetch_across_elections(c, *api, request, false);
       !accepted)
     return c.refuse("Error rotating the " + name, accepted);
-  return conclude_rotation(c, follow_rotation(c, *api, timeout),
-                           "Rotated the " + name + ".");
+  const int code = conclude_rotation(c, follow_rotation(c, *api, timeout),
+                                     "Rotated the " + name + ".");
+  if (code == 0 && name == "CA")
+    explain_new_ca(c, *api);
+  return code;
 }
 
 int cluster_rotate_ca(call& c) {
@@ -210,13 +225,16 @@ int revoke_named_host(call& c, const client::client& api,
     await_revoked_member(c, api, node);
   else if (progress)
     show_rotation_line(c, "Revoked " + node + ", but it still has valid keys.");
-  return conclude_rotation(
+  const int code = conclude_rotation(
       c, progress,
       "Revoked " + node + "." +
           (role == "server"
                ? " Erase its data directory, which has all ACL tokens. If it "
                  "was compromised, see rotation.md in the manual."
                : ""));
+  if (code == 0 && role == "server")
+    explain_new_ca(c, api);
+  return code;
 }
 
 int list_absent_hosts(call& c, const client::client& api) {

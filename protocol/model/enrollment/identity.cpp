@@ -7,9 +7,18 @@ namespace {
 
 constexpr std::uint64_t host_format_version = 1;
 
+// Messages of release 0.4.0 end before the fields that were added later.
+bool has_later_host_fields(const archive::writer&) {
+  return true;
+}
+bool has_later_host_fields(const archive::reader& reader) {
+  return !reader.in.at_end();
+}
+
 void host_fields(auto& a, archive::is_a<host_request> auto& x) {
   auto& [credential, generation, wait, signing_request, dns_names, addresses,
-         join_secret, role, node, datacenter, node_id, agent_token] = x;
+         join_secret, role, node, datacenter, node_id, agent_token, clock,
+         cluster_id] = x;
   a.number(generation);
   a.time(wait);
   a.small(role, host_role::server);
@@ -18,11 +27,15 @@ void host_fields(auto& a, archive::is_a<host_request> auto& x) {
     a.text(*text);
   for (auto* list : {&dns_names, &addresses})
     a.list(*list, archive::as_text);
+  if (!has_later_host_fields(a))
+    return;
+  a.wide(clock);
+  a.text(cluster_id);
 }
 
 void host_fields(auto& a, archive::is_a<host_identity> auto& x) {
   auto& [host, trust, settings, servers, gossip_addresses, revoked_servers,
-         certificate, key, token_addresses, is_founding] = x;
+         certificate, restored_cas, key, token_addresses, is_founding] = x;
   archive::fields(a, host);
   archive::fields(a, trust);
   for (auto* text : {&settings, &certificate, &key})
@@ -31,6 +44,8 @@ void host_fields(auto& a, archive::is_a<host_identity> auto& x) {
        {&servers, &gossip_addresses, &revoked_servers, &token_addresses})
     a.list(*list, archive::as_text);
   a.flag(is_founding);
+  if (has_later_host_fields(a))
+    a.list(restored_cas, archive::as_text);
 }
 
 std::string encode_host_message(const auto& message) {

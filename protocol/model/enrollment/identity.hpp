@@ -6,6 +6,9 @@
 
 namespace praetor::model {
 
+/// The longest time for which a server holds a request.
+inline constexpr span host_wait_max = std::chrono::seconds(50);
+
 struct host_request {
   std::string credential;
   /// The generation in use. The server records it, and may delay its response
@@ -24,6 +27,11 @@ struct host_request {
   /// With these, a member that was configured by hand proves its name.
   std::string node_id;
   std::string agent_token;
+
+  // Release 0.4.0 neither sends nor reads these.
+  wall_ns clock = 0;
+  /// If set, the servers of any other cluster respond with `errc::conflict`.
+  std::string cluster_id;
   bool operator==(const host_request&) const = default;
 };
 
@@ -37,6 +45,8 @@ struct host_identity {
   std::vector<std::string> gossip_addresses;
   std::vector<std::string> revoked_servers; // host IDs
   std::string certificate;                  // PEM, with its chain
+  /// The pins of CAs that a client agent retains, but must not start to trust.
+  std::vector<std::string> restored_cas;
 
   // The host adds these, and never sends them.
   std::string key; // PEM

@@ -4,6 +4,7 @@
 #include "protocol/base/duration.hpp"
 #include "protocol/model/enrollment/fields.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace praetor::model {
@@ -56,6 +57,18 @@ result<enrollment_change> decode_enrollment_change(std::string_view bytes) {
   if (kind != change.index() || reader.failed() || !reader.in.at_end())
     return fail(errc::corrupt, "failed to decode an enrollment command");
   return change;
+}
+
+std::vector<std::string> restored_ca_pins(const cluster_trust& trust) {
+  std::vector<std::string> pins;
+  for (const auto& ca : trust.authorities)
+    if (ca.key.empty())
+      pins.push_back(ca.pin);
+  return pins;
+}
+
+bool trusts_ca(const cluster_trust& trust, const std::string& pin) {
+  return std::ranges::count(trust.authorities, pin, &agent_ca::pin) > 0;
 }
 
 status check_certificate_ttl(span ttl) {

@@ -38,7 +38,8 @@ struct cluster_trust {
   std::string cluster_id;
   /// Increases with every change, even across restores.
   std::uint64_t generation = 1;
-  /// All are trusted, and the first one signs. Never empty.
+  /// All are trusted, and the first one signs. Never empty. One without a key
+  /// comes from a backup, and is trusted only for client agents.
   std::vector<agent_ca> authorities;
   /// The signing CA and its predecessors in PEM, each signed by the next. With
   /// these, a host that knows only an earlier CA can verify a server.
@@ -127,6 +128,11 @@ using enrollment_change =
 
 enrollment_command to_command(const enrollment_change& change);
 result<enrollment_change> decode_enrollment_change(std::string_view bytes);
+
+/// The pins of the CAs without a key. Not for a client agent's copy of the
+/// trust, which has no keys at all.
+std::vector<std::string> restored_ca_pins(const cluster_trust& trust);
+bool trusts_ca(const cluster_trust& trust, const std::string& pin);
 
 status check_certificate_ttl(span ttl);
 status check_host_name(std::string_view node);

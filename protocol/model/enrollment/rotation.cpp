@@ -1,6 +1,7 @@
 #include "protocol/model/enrollment/rotation.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
@@ -297,6 +298,34 @@ result<rotation_step> next_rotation_step(const cluster_trust& trust,
   if (next.generation == trust.generation)
     return rotation_step{};
   return rotation_proposal(trust_update{std::move(next)});
+}
+
+std::int64_t ca_rotation_time(std::int64_t not_before, std::int64_t not_after) {
+  constexpr int parts = 10;
+  constexpr std::int64_t year = std::int64_t{365} * 24 * 3600;
+  return not_after - std::min((not_after - not_before) / parts, year);
+}
+
+result<rotated_keys> automatic_rotation(const cluster_trust& trust,
+                                        const rotation_triggers& triggers) {
+  rotated_keys keys;
+  // Hosts that were revoked after a restored backup know its keys.
+  if (!restored_ca_pins(trust).empty()) {
+    keys.ca = triggers.waited >= restored_ca_time;
+    keys.gossip = trust.gossip_keys.size() > 1 &&
+                  (keys.ca || triggers.have_all_confirmed);
+  }
+  if (triggers.own_clock < triggers.ca_due_at)
+    return keys;
+  keys.ca |= triggers.witnessed >= triggers.ca_due_at;
+  if (keys.any())
+    return keys;
+  return fail(errc::conflict,
+              "the CA expires soon according to the leader's clock (" +
+                  format_time(triggers.own_clock) +
+                  "), but other clocks confirm only " +
+                  format_time(triggers.witnessed) +
+                  "; correct the clock, or run 'praetor cluster rotate-ca'");
 }
 
 } // namespace praetor::model

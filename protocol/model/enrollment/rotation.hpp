@@ -69,8 +69,8 @@ struct rotation_survey {
   std::vector<std::string> absent;      // client agents without a catalog node
   /// Says which agents a rotation would lock out; empty if none.
   std::string obstacle;
-  span waited{}; // since this leader first saw the current generation
-  wall_ns now = 0;
+  span waited{};   // since this leader first saw the current generation
+  wall_ns now = 0; // the time to record for a revocation
 };
 
 /// The names of the hosts that have not confirmed the latest phase.
@@ -118,11 +118,25 @@ result<rotation_step> next_rotation_step(const cluster_trust& trust,
                                          const rotation_survey& survey,
                                          const rotation_crypto& crypto);
 
-/// When the leader replaces a CA by itself: after 90 % of its lifetime.
-constexpr std::int64_t ca_rotation_time(std::int64_t not_before,
-                                        std::int64_t not_after) {
-  constexpr int parts = 10;
-  return not_after - ((not_after - not_before) / parts);
-}
+/// When the leader replaces a CA by itself: after 90 % of its lifetime, but at
+/// most a year before it expires.
+std::int64_t ca_rotation_time(std::int64_t not_before, std::int64_t not_after);
+
+/// For this long, the same backup can be restored again without a new join.
+inline constexpr span restored_ca_time = std::chrono::hours(24);
+
+struct rotation_triggers {
+  // In seconds since 1970.
+  std::int64_t ca_due_at = 0;
+  std::int64_t own_clock = 0;
+  std::int64_t witnessed = 0; // by other hosts; 0 if by none
+  bool have_all_confirmed = false;
+  span waited{}; // as in `rotation_survey`
+};
+
+/// The keys that an idle leader replaces by itself. Fails if only its own clock
+/// says that the CA expires soon.
+result<rotated_keys> automatic_rotation(const cluster_trust& trust,
+                                        const rotation_triggers& triggers);
 
 } // namespace praetor::model

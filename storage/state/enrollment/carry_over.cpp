@@ -21,6 +21,7 @@ void append_distinct(std::vector<T>& list, const std::vector<T>& more,
 }
 
 // The backup's keys become the active ones, because its hosts know no others.
+// The proposer has usually put the running CA first (`succeed_agent_cas`).
 model::cluster_trust merge_trust(model::cluster_trust backup,
                                  const model::cluster_trust& running) {
   // A rotation needs one free place in each list.

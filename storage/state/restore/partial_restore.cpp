@@ -2,6 +2,7 @@
 
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
+#include "storage/state/enrollment/revoked_nodes.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
@@ -183,7 +184,8 @@ void planner::service(const std::string& name) {
       remove(model::catalog_deregister{one->node, one->id, ""});
   }
   for (auto& one : old_.catalog.instances(name))
-    instance(*one);
+    if (!is_node_revoked(old_, now_, one->node))
+      instance(*one);
 }
 
 void planner::queries() {

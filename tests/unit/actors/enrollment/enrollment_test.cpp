@@ -1,6 +1,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/enrollment/admission.hpp"
 #include "actors/enrollment/api_records.hpp"
+#include "actors/enrollment/record_times.hpp"
 #include "actors/enrollment/renewal.hpp"
 #include "actors/enrollment/secrets.hpp"
 #include "actors/enrollment/server.hpp"
@@ -226,9 +227,6 @@ TEST_CASE_FIXTURE(enrolled_cluster, "a pin verifies servers across rotations") {
     CHECK(is_server_for(next.pin, server()));
     CHECK(!is_server_for(next.pin, first));
   }
-  auto current = server();
-  CHECK(!update_identity(current, first));
-  CHECK(outdates_certificate(first.trust, trust, host_role::client));
   auto foreign = enrolled_cluster().server();
   foreign.certificate += first.trust.authorities[0].certificate;
   CHECK(!is_server_for(pin, foreign));
@@ -249,8 +247,7 @@ TEST_CASE_FIXTURE(enrolled_cluster, "a client gets no CA key or server name") {
   client.certificate = *issue() + trust.lineage[0];
   client.key = csr.key;
   CHECK(!is_server_for(trust.authorities[0].pin, client));
-  CHECK(time_until_renewal(client, now) / 1min == 30);
-  CHECK(time_until_renewal(client, now - span(1h).count()) < span{});
+  CHECK(certificate_expiry(client.certificate) == now / std::nano::den + 3601);
   for (const auto* name : {"server.dc1.consul", "*.dc1.example"}) {
     request.dns_names = {name};
     CHECK(!issue());
@@ -300,6 +297,43 @@ TEST_CASE_FIXTURE(enrolled_cluster, "revoking an absent host frees its name") {
   REQUIRE(apply(model::host_revoke{gone.id, 2}).empty());
   CHECK(!has_tokens(gone));
   CHECK(enroll(host("web"), gone.id).empty());
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster,
+                  "a clock that is ahead locks no name and deletes no token") {
+  auto web = host("web");
+  REQUIRE(enroll(web).empty());
+  const auto now = web.enrolled_at + span(1min).count();
+  const auto ahead = now + span(9 * 365 * 24h).count();
+  for (const auto witnessed : {wall_ns{0}, wall_ns{5}, now}) {
+    auto time = revocation_time(*state.enrollment, ahead, witnessed);
+    CHECK(time > web.enrolled_at);
+    CHECK(time <= now);
+  }
+  CHECK(revocation_time(*state.enrollment, 5, now) > web.enrolled_at);
+  CHECK(token_creation_time(*state.enrollment, ahead, now) == now);
+  CHECK(token_creation_time(*state.enrollment, now, ahead) == now);
+
+  REQUIRE(apply(model::trust_update{*model::request_revocation(trust, {}, web)})
+              .empty());
+  const auto revoked_at = now + span(8h).count();
+  REQUIRE(apply(model::host_revoke{web.id, revoked_at}).empty());
+  CHECK(token_creation_time(*state.enrollment, now, now) > revoked_at);
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster, "an expired join token names both clocks") {
+  token.id = "short";
+  token.expires_at = span(48h).count();
+  REQUIRE(apply(model::join_token_create{token}).empty());
+  auto web = host("web");
+  web.join_token_id = token.id;
+  web.enrolled_at = span(72h).count();
+  auto failure = check_join_token(state, web, span(24h).count()).failure();
+  CHECK(failure.code == disputed_expiry);
+  CHECK(says(failure.text, "server's clock shows 1970-01-04"));
+  CHECK(says(failure.text, "host's clock 1970-01-02"));
+  CHECK(check_join_token(state, web, web.enrolled_at).failure().code ==
+        errc::denied);
 }
 
 } // namespace praetor::actors::enrollment_test

@@ -1,0 +1,27 @@
+#include "actors/backup/restore_enrollment.hpp"
+
+#include "http/pki/host_certificates.hpp"
+#include "storage/state/enrollment/revoked_nodes.hpp"
+#include "storage/state/enrollment/table.hpp"
+
+namespace praetor::actors {
+
+status prepare_enrollment(storage::state& backup,
+                          const storage::state& running) {
+  storage::revoke_lost_servers(backup, running);
+  storage::remove_revoked_nodes(backup, running);
+  const auto* saved = storage::trust_of(backup);
+  const auto* current = storage::trust_of(running);
+  if (saved == nullptr || current == nullptr ||
+      saved->cluster_id == current->cluster_id)
+    return {};
+  auto trust = std::make_shared<model::cluster_trust>(*saved);
+  if (auto ok = http::succeed_agent_cas(*trust, *current); !ok)
+    return named("its agent CA is unusable", ok.failure());
+  auto table = std::make_shared<storage::enrollment_table>(*backup.enrollment);
+  table->trust = std::move(trust);
+  backup.enrollment = std::move(table);
+  return {};
+}
+
+} // namespace praetor::actors
