@@ -71,6 +71,16 @@ enum class snapshot_use : std::uint8_t {
   save_for_consul, // an archive that Consul restores
   restore,         // from the body
   tell_backups,    // those that the leader makes
+  list_backups,
+  read_backup,
+};
+
+/// The scheduled backups that a request lists or reads.
+struct backup_selector {
+  bool is_local = false; // only those of the server that has the request
+  std::string server;
+  std::string name;
+  std::uint32_t part = 0;
 };
 
 /// Save the whole state, or put another one in its place.
@@ -82,6 +92,12 @@ struct snapshot_action {
   bool pretty = false;
   bool is_dry_run = false;
   transfer_step step = {};
+  backup_selector backup = {};
+
+  bool reads_backups() const {
+    return use == snapshot_use::list_backups ||
+           use == snapshot_use::read_backup;
+  }
 };
 
 /// Stream the log lines of at least this level until the client goes.

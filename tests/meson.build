@@ -241,6 +241,7 @@ e2e_extended = e2e_sanitized + [
   'oidc_test',
   'acl_custom_templates_test',
   'catalog_xds_test',
+  's3_backups_test',
   'enrollment_mistakes_test',
   'enrollment_test',
   'enrollment_trust_test',

@@ -15,7 +15,7 @@ inline constexpr span backup_retry = std::chrono::minutes(1);
 using backup_keeper_actor = caf::typed_actor<
     /// This node became (true) or ceased to be (false) the leader.
     caf::reacts_to<at::lead, bool>,
-    /// A backup is due, unless the number is not that of the latest timer.
+    /// Checks what is due. Ignored unless the number is the latest timer's.
     caf::reacts_to<at::tick, std::uint64_t>>;
 
 struct backup_keeper_parts {
@@ -27,6 +27,10 @@ struct backup_keeper_parts {
   clock* time = nullptr;
   span interval{};
   std::string folder;
+  /// A backup from before the cluster has its CA would restore no host.
+  bool awaits_trust = false;
+  /// Whether a follower tests its access, which it needs after an election.
+  bool checks_access = false;
   std::function<wall_ns()> wall = wall_now;
 };
 
@@ -37,6 +41,9 @@ struct backup_keeper_state : backup_keeper_parts {
   bool leads = false;
   bool is_busy = false;     // a backup is being made, or looked for
   std::uint64_t timers = 0; // the number of the latest timer
+  /// Leadership began while busy. A follower may not have known its cluster.
+  bool must_search_again = false;
+  instant due{}; // of the next backup, or of a follower's next check
   backup_report report;
 };
 
@@ -46,7 +53,8 @@ using backup_keeper_ptr =
 /// On the leader: has a backup made whenever the newest one in the folder is as
 /// old as the interval. So a restart changes nothing in the schedule, nor does
 /// another leader where all servers write into one folder; a leader with a
-/// folder of its own that has no backup makes one at once.
+/// folder of its own that has no backup makes one at once. New cluster keys
+/// also cause a backup.
 backup_keeper_actor::behavior_type
 backup_keeper(backup_keeper_ptr self,
               std::shared_ptr<backup_keeper_parts> parts);

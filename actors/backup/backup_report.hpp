@@ -3,7 +3,7 @@
 // What the leader tells about its backups: to its metrics, and over the API.
 
 #include "actors/base/shared_cell.hpp"
-#include "storage/disk/backups.hpp"
+#include "protocol/base/backup_catalog.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -13,15 +13,16 @@ namespace praetor::actors {
 
 struct backup_report {
   bool makes_backups = false; // this node leads, and has a folder for them
-  std::optional<storage::backup> last;
+  std::optional<backup_entry> last;
   std::string last_file;
   /// Why the latest attempt failed, and when; empty: it did not.
   std::string failure;
   wall_ns failed_at = 0;
 };
 
-inline std::uint64_t age_in_seconds(const storage::backup& of, wall_ns now) {
-  auto age = std::chrono::floor<std::chrono::seconds>(span(now - of.made));
+inline std::uint64_t age_in_seconds(const backup_entry& of, wall_ns now) {
+  auto age =
+      std::chrono::floor<std::chrono::seconds>(span(now - of.created_at));
   return static_cast<std::uint64_t>(std::max(age.count(), std::int64_t{0}));
 }
 

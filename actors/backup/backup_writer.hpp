@@ -1,12 +1,14 @@
 #pragma once
 
+#include "actors/backup/backup_store.hpp"
 #include "actors/messages/interfaces.hpp"
-#include "storage/disk/backups.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 namespace praetor::actors {
+
+backup_label backup_label_of(const storage::state& contents);
 
 /// A state that is to become a backup. Local.
 struct backup_request {
@@ -15,21 +17,28 @@ struct backup_request {
   wall_ns now = 0;
 };
 
+/// The arguments of `latest_backup`. Local.
+struct backup_search {
+  std::string cluster;
+  wall_ns time_max = 0;
+};
+
 /// What is in the folder now, or why that is not known. Local.
 struct backup_outcome {
-  std::optional<storage::backup> newest;
+  std::optional<backup_entry> newest;
   error failure{errc::ok, {}};
 };
 
 using backup_writer_actor = caf::typed_actor<
-    /// Looks for the newest backup.
-    caf::replies_to<at::read>::with<backup_outcome>,
+    /// Looks for the newest backup, and checks the key file.
+    caf::replies_to<at::read, backup_search>::with<backup_outcome>,
     /// Writes a backup, verifies it, and removes the oldest ones.
     caf::replies_to<at::save, backup_request>::with<backup_outcome>>;
 
 struct backup_folder {
-  std::unique_ptr<storage::disk> disk;
+  std::unique_ptr<backup_store> store;
   std::string path;
+  std::string key_file;   // empty: backups are not encrypted
   std::size_t retain = 0; // 0: all
 };
 
@@ -48,6 +57,7 @@ backup_writer(backup_writer_ptr self, std::shared_ptr<backup_folder> folder);
 
 } // namespace praetor::actors
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::backup_search)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::backup_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::backup_outcome)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::shared_ptr<praetor::actors::backup_folder>)

@@ -363,9 +363,10 @@ struct audit_settings {
 
 /// Backups that the leader makes.
 struct backup_settings {
-  std::string path;   // of the folder; empty: none are made
+  std::string path;   // a directory or an S3 URL; empty: none are made
   span interval = 1h; // what is lost at most when all servers are
   int retain = 30;    // as Consul's snapshot agent; 0: all are kept
+  std::string encryption_key_file;
   friend bool operator==(const backup_settings&,
                          const backup_settings&) = default;
 };

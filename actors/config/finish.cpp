@@ -8,6 +8,7 @@
 #include "actors/config/fallbacks.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/settings.hpp"
+#include "http/cloud/s3_location.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
@@ -167,6 +168,13 @@ void settle_backups(config_draft& draft) {
   if (backups.path.empty())
     draft.bad_values.push_back(
         "snapshot.path: must be set to the directory for scheduled backups");
+  if (http::cloud::is_s3_url(backups.path)) {
+    if (auto bucket = http::cloud::parse_s3_url(backups.path); !bucket)
+      draft.bad_values.push_back("snapshot.path: " + bucket.failure().text);
+  } else if (backups.path.find("://") != std::string::npos) {
+    draft.config.warnings.emplace_back(
+        "snapshot.path is used as a directory: only s3:// URLs are supported");
+  }
   if (backups.interval < interval_min)
     draft.bad_values.push_back(
         "snapshot.interval: " + format_duration(backups.interval) +

@@ -62,9 +62,12 @@ constexpr setting node_table[] = {
              "Number of Raft log entries that are retained after a snapshot. 0 "
              "means 10240. Their bytes are limited too."),
     FIXED("snapshot.path", config.backups.path,
-          "Directory to which the leader writes scheduled backups. Each backup "
-          "is verified by reading it back. If empty, scheduled backups "
-          "are disabled."),
+          "Directory, or s3://BUCKET/PREFIX, to which the leader writes "
+          "scheduled backups. Each backup is verified by reading it back. If "
+          "empty, scheduled backups are disabled."),
+    FIXED("snapshot.encryption_key_file", config.backups.encryption_key_file,
+          "File with keys from `praetor keygen`, one on each line. The first "
+          "encrypts scheduled backups, and all of them decrypt."),
     FIXED("snapshot.interval", config.backups.interval,
           "Time between scheduled backups."),
     FIXED("snapshot.retain", config.backups.retain,

@@ -25,6 +25,7 @@
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "actors/serving/admission.hpp"
+#include "actors/serving/backup_requests.hpp"
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/cache/long_reader.hpp"
 #include "actors/serving/http/admin_socket.hpp"
@@ -296,6 +297,7 @@ void node::parts::spawn_lanes() {
     if (audited)
       services.audit = &one->audit.emplace(trail);
     services.backups = backups;
+    services.stored_backups = make_backup_access(config);
     if (config.server && config.journal.is_kept)
       services.wall = wall_now;
     services.cached = cached;

@@ -83,8 +83,8 @@ http::backup_status describe_backups(const backup_report& report, wall_ns now) {
   status.is_enabled = report.makes_backups;
   if (report.last)
     status.last = http::backup_status::backup_file{
-        report.last_file, report.last->made, age_in_seconds(*report.last, now),
-        report.last->bytes};
+        report.last_file, report.last->created_at,
+        age_in_seconds(*report.last, now), report.last->bytes};
   status.failure = report.failure;
   status.failed_at = report.failed_at;
   return status;

@@ -3,6 +3,7 @@
 
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/backup_requests.hpp"
 #include "actors/serving/cache/query_key.hpp"
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
@@ -193,6 +194,8 @@ void execute(const open_request& to, const serving_parts& with,
 // control.
 void execute(const open_request& to, const serving_parts& with,
              http::snapshot_action&& asked, std::string body) {
+  if (asked.reads_backups())
+    return execute_backup_request(to, with, asked);
   if (asked.step.type == http::transfer_step::kind::cancel) {
     caf::anon_send(with.snapshot_archiver, at::unwatch::value, asked.step.id);
     return to.answer(http::empty_reply(200));

@@ -23,6 +23,7 @@ namespace praetor::actors {
 
 struct admission_gates;
 struct adoption_parts;
+struct backup_access;
 class agent_cache;
 class server_rate_limiter;
 struct client_throttle;
@@ -58,8 +59,9 @@ struct serving_parts {
   std::function<wall_ns()> wall;
   /// What is known of the backups that the leader makes.
   std::shared_ptr<const backup_reports> backups = no_backups();
-  server_rate_limiter* rate_limiter = nullptr; // null on client agents
-  std::shared_ptr<admission_gates> admission;  // null: no load is shed
+  std::shared_ptr<backup_access> stored_backups; // null on client agents
+  server_rate_limiter* rate_limiter = nullptr;   // null on client agents
+  std::shared_ptr<admission_gates> admission;    // null: no load is shed
   std::shared_ptr<const agent_cache> views;    // null: everything is forwarded
   consul_forwarder_actor consul_forwarder;     // null on client agents
   migration_operator_actor migration_operator; // null on client agents

@@ -461,17 +461,24 @@ const command command_table[] = {
      "saves one snapshot and exits.\nServers can save snapshots without this "
      "command: set snapshot.path in their configuration.",
      connection::servers, snapshot_agent},
-    {"snapshot decode", "Print a snapshot's records as JSON", "FILE",
+    {"snapshot decode", "Print a snapshot's records as JSON", "[options] FILE",
      "Prints one JSON object per record, including tokens and private keys.",
      connection::none, snapshot_decode},
     {"snapshot inspect", "Inspect a snapshot file", "[options] FILE",
      "Verifies a snapshot file and prints its metadata and record sizes.",
      connection::none, snapshot_inspect},
+    {"snapshot list", "List the scheduled backups", "[options] [LOCATION]",
+     "Lists the backups of all servers, newest first, and whether hosts need "
+     "cluster join after a restore into new servers. With a directory or "
+     "s3://BUCKET/PREFIX, lists that location without an agent.\nThe exit code "
+     "is 2 if the backups of a server could not be listed.",
+     connection::servers, snapshot_list},
     {"snapshot restore", "Restore a snapshot", "[options] FILE",
      "Replaces the cluster state with the contents of a snapshot. With -only, "
      "replaces only the specified part. Records in the restored state that "
      "were created after the snapshot are deleted.\nAgents register their "
-     "local services again through anti-entropy.",
+     "local services again through anti-entropy.\nFILE can also be a name "
+     "from snapshot list, or an s3:// URL.",
      connection::servers, snapshot_restore},
     {"snapshot save", "Save a snapshot", "[options] FILE",
      "Saves a snapshot of the cluster state to a file and verifies it.",

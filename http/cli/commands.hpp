@@ -73,6 +73,7 @@ int rtt(call&);
 int snapshot_save(call&);
 int snapshot_restore(call&);
 int snapshot_inspect(call&);
+int snapshot_list(call&);
 int snapshot_decode(call&);
 int snapshot_agent(call&);
 int tls_ca_create(call&);

@@ -174,6 +174,7 @@ constexpr std::string_view example_lines[] = {
     "sim --seed 7 --seconds 30",
     "snapshot save backup.snap",
     "snapshot inspect backup.snap",
+    "snapshot list",
     "snapshot restore backup.snap",
     "snapshot restore -only=kv/app/ backup.snap",
     "snapshot inspect -kvdetails -kvdepth=1 backup.snap",

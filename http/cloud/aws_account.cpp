@@ -191,7 +191,9 @@ status sign_aws_request(external_request& call, const aws_account& account,
   call.headers["x-amz-date"] = timestamp;
   if (!credentials.session_token.empty())
     call.headers["x-amz-security-token"] = credentials.session_token;
-  auto canonical = call.method + "\n" + url->target + "\n\n";
+  std::string_view query = url->target;
+  const std::string path(take_until(query, '?'));
+  auto canonical = call.method + "\n" + path + "\n" + std::string(query) + "\n";
   std::string names;
   for (auto& [name, value] : call.headers) {
     canonical.append(name).append(":").append(value).append("\n");

@@ -24,8 +24,8 @@ result<aws_account> find_aws_account(const join_arguments& args,
 std::string aws_endpoint(const std::string& service, const std::string& region,
                          const external_io& io);
 
-/// Adds Signature Version 4. The request must have no query, and its header
-/// names must be in lower case.
+/// Adds Signature Version 4. The query must be sorted and encoded in its
+/// canonical form, and header names must be in lower case.
 status sign_aws_request(external_request& call, const aws_account& account,
                         const std::string& service, std::int64_t now);
 

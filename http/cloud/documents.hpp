@@ -15,4 +15,7 @@ std::vector<std::string> xml_texts(std::string_view xml,
 /// The first of `xml_texts`, or an empty string.
 std::string xml_text(std::string_view xml, std::string_view suffix);
 
+/// Decodes the predefined entities, and references to ASCII characters.
+std::string xml_unescaped(std::string_view text);
+
 } // namespace praetor::http::cloud

@@ -109,6 +109,7 @@ constexpr parameter parameters[] = {
      "config, intentions or acl"},
     {"offset", "integer", "With paged, the number of rows to skip"},
     {"paged", "flag", "Return an object with counts and one page of summaries"},
+    {"part", "integer", "The number of a part of 2 MiB, starting at 0"},
     {"passing", "boolean",
      "Return only instances whose checks are all passing"},
     {"peer", "string", "Read the services that were imported from this peer"},

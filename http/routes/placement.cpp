@@ -78,6 +78,8 @@ request_placement place_action([[maybe_unused]] const T& request) {
   } else if constexpr (listed_in<T, snapshot_action>) {
     if (request.use == snapshot_use::tell_backups)
       return {runs_on::leader};
+    if (request.reads_backups())
+      return {runs_on::addressed_server};
     return {request.step.id.empty() ? runs_on::server
                                     : runs_on::transfer_owner};
   } else if constexpr (listed_in<T, peering_action, migration_action>) {

@@ -1,6 +1,7 @@
 // /v1/snapshot and what is below it
 
 #include "http/routes/reads.hpp"
+#include "protocol/base/backup_names.hpp"
 
 namespace praetor::http::routes {
 namespace {
@@ -63,13 +64,49 @@ action snapshot_backups(const call& c) {
       snapshot_use::tell_backups, parsed.read, {}, parsed.pretty};
 }
 
+action list_stored_backups(const call& c) {
+  auto parsed = snapshot_backups(c);
+  auto local = c.from.query_value("local-only");
+  if (!local.empty() && local != "true" && local != "false")
+    return refuse(400, "?local-only must be true or false");
+  if (auto* list = std::get_if<snapshot_action>(&parsed)) {
+    list->use = snapshot_use::list_backups;
+    list->backup.is_local = c.from.has_query("local-only") && local != "false";
+  }
+  return parsed;
+}
+
+action read_stored_backup(const call& c) {
+  if (!backup_time(c.rest))
+    return refuse(400, "The name of a backup must be consul-TIMESTAMP.snap");
+  auto part = parse_uint(c.from.query_value("part"));
+  if (!part || *part > UINT32_MAX)
+    return refuse(400, "?part must be a number from 0 to 4294967295");
+  auto parsed = snapshot_backups(c);
+  if (auto* download = std::get_if<snapshot_action>(&parsed)) {
+    const std::string server(c.from.query_value("node"));
+    download->use = snapshot_use::read_backup;
+    download->backup = {server.empty(), server, std::string(c.rest),
+                        static_cast<std::uint32_t>(*part)};
+  }
+  return parsed;
+}
+
 constexpr auto snapshot_rows = std::to_array({
     route("/v1/snapshot", snapshot, preset::restore.with(trait::download),
           {{"GET", "Save a snapshot", "gzip", "dc,stale,format"},
            {"PUT", "Restore a snapshot", "nothing", "dc", "bytes"}}),
+    route("/v1/snapshot/backup/{name}", read_stored_backup,
+          preset::global_data.with(trait::snapshot),
+          {{"GET", "Read a part of a scheduled backup", "bytes", "dc,node,part",
+            "", "404"}}),
     route("/v1/snapshot/backups", snapshot_backups,
           preset::global_data.with(trait::snapshot),
           {{"GET", "Read the status of scheduled backups", "object", "dc"}}),
+    route("/v1/snapshot/list", list_stored_backups,
+          preset::global_data.with(trait::snapshot),
+          {{"GET", "List the scheduled backups of all servers", "object",
+            "dc,local-only"}}),
     route(
         "/v1/snapshot/part", snapshot_part, preset::restore,
         {{"PUT", "Restore parts of a snapshot", "array", "dc,only", "bytes"}}),

@@ -6,16 +6,18 @@ namespace {
 // Each chunk is synced, because one sync of gigabytes could stall the Raft log
 // on the same disk.
 result<std::uint64_t>
-write_aside(disk& on, const std::string& path,
-            const std::function<std::string()>& next_chunk,
+write_aside(disk& on, const std::string& path, const chunk_source& next_chunk,
             const std::function<status(const file&)>& verify) {
   auto opened = on.open(path, open_mode::create_or_open);
   if (!opened)
     return opened.failure();
   auto& output = **opened;
   auto ok = output.truncate(0);
-  for (auto chunk = next_chunk(); ok && !chunk.empty(); chunk = next_chunk()) {
-    ok = output.append(chunk);
+  while (ok) {
+    auto chunk = next_chunk();
+    if (chunk && chunk->empty())
+      break;
+    ok = chunk ? output.append(*chunk) : chunk.failure();
     if (ok)
       ok = output.sync();
   }
@@ -26,25 +28,26 @@ write_aside(disk& on, const std::string& path,
 
 } // namespace
 
-result<std::optional<backup>> find_backup(disk& on, const std::string& folder) {
+result<std::vector<stored_file>> list_backup_files(disk& on,
+                                                   const std::string& folder) {
   auto names = on.list(folder);
   if (!names)
     return names.failure();
-  auto newest = newest_backup(*names);
-  if (!newest)
-    return std::optional<backup>();
-  auto file = on.open(folder + "/" + backup_name(*newest), open_mode::existing);
-  if (!file)
-    return file.failure();
-  auto bytes = (*file)->size();
-  if (!bytes)
-    return bytes.failure();
-  return std::optional(backup{*newest, *bytes});
+  std::vector<stored_file> files;
+  for (const auto& name : *names) {
+    files.push_back({name});
+    if (backup_time(name))
+      if (auto file = on.open(folder + "/" + name, open_mode::existing))
+        if (auto bytes = (*file)->size())
+          files.back().bytes = *bytes;
+  }
+  return files;
 }
 
-result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
-                            const std::function<std::string()>& next_chunk,
-                            const std::function<status(const file&)>& verify) {
+result<std::uint64_t>
+write_backup(disk& on, const std::string& folder, wall_ns now,
+             const chunk_source& next_chunk,
+             const std::function<status(const file&)>& verify) {
   auto names = on.list(folder);
   if (!names)
     return names.failure();
@@ -61,19 +64,7 @@ result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
   }
   if (auto ok = on.sync_directory(folder); !ok)
     return ok.failure();
-  return backup{now, *size};
-}
-
-status remove_old_backups(disk& on, const std::string& folder,
-                          std::size_t retain) {
-  auto names = on.list(folder);
-  if (!names)
-    return names.failure();
-  for (auto& name : old_backups(*names, retain))
-    if (auto ok = on.remove(folder + "/" + name);
-        !ok && ok.failure().code != errc::not_found)
-      return ok;
-  return {};
+  return size;
 }
 
 } // namespace praetor::storage

@@ -33,7 +33,7 @@ NOISE_MS = 1
 
 # Streams, the backup, and a request that waits for the agents of proxies.
 SKIPPED = {"/v1/agent/metrics/stream", "/v1/agent/monitor", "/v1/snapshot",
-           "/v1/connect/proxies",
+           "/v1/snapshot/backup/{name}", "/v1/connect/proxies",
            "/v1/operator/clients/storage"}  # listed in SCANS
 NAMES = {"service": "svc-0", "node": "host-0", "gateway": "gateway",
          "state": "critical", "key": "app/0/0", "kind": "terminating-gateway",

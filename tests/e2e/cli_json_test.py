@@ -89,6 +89,7 @@ CASES = [
     ("services imported-services", "[]"),
     ("snapshot decode {home}/snap", "SnapshotHeader"),
     ("snapshot inspect {home}/snap", '"TotalSize"'),
+    ("snapshot list", '"Backups": []'),
     ("snapshot restore -dry-run -only=kv/key {home}/snap", '"Unchanged": 2'),
     ("troubleshoot ports -ports=8500", '"Port": 8500, "Open": true'),
     ("troubleshoot proxy {envoy} -upstream-envoy-id=db", '"Passed": false'),

@@ -1,6 +1,6 @@
 """Agents that `praetor cluster init` or `join` runs."""
 
-from node import Node, until
+from node import Node, run, until
 
 API = "/v1/operator/cluster"
 FAST = {"gossip_lan": {"probe_interval": "200ms", "probe_timeout": "100ms"},
@@ -25,6 +25,15 @@ class Host(Node):
         secret = (self.data_dir / "cluster" / "admin-token").read_text()
         return (via or self).http(method, path, body,
                                   {"X-Consul-Token": secret})
+
+    def as_owner(self, *words):
+        """Runs a command as the owner of the data directory."""
+        return run(self.binary, *words, seconds=90,
+                   PRAETOR_DATA_DIR=str(self.data_dir),
+                   PRAETOR_HTTP_ADDR=f"{self.address}:8500")
+
+    def backups(self):
+        return self.admin("GET", "/v1/snapshot/list").ok().json()["Backups"]
 
     def new_token(self, role="client", **fields):
         until("enrollment", lambda: "ClusterID" in self.admin("GET", API).text)

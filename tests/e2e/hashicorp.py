@@ -1,4 +1,4 @@
-"""Installs Nomad, Vault and Terraform from conda-forge for extended tests.
+"""Installs Nomad, Vault, Terraform and SeaweedFS from conda-forge.
 
 A test that starts one of them must disable its update check and, for Nomad,
 cloud fingerprinting."""
@@ -10,6 +10,7 @@ PACKAGES = {
     "nomad": ["nomad=1.11.3"],
     "vault": ["vault=2.0.1"],
     "terraform": ["terraform=1.15.5", "terraform-provider-consul=2.23.0"],
+    "weed": ["seaweedfs=4.18"],
 }
 
 

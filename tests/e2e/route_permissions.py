@@ -395,7 +395,10 @@ rows(("GET /v1/operator/autopilot/configuration", "operator:read"),
      ("GET /v1/operator/usage", "operator:read"),
      ("GET /v1/operator/watchers?key=guarded", "operator:read"),
      ("GET /v1/snapshot/backups", "operator:read"),
+     ("GET /v1/snapshot/list", "operator:read"),
      ("GET /v1/snapshot", "acl:write"))
+rows(("GET /v1/snapshot/backup/consul-1.snap?part=0", "acl:write"),
+     allowed=(404,))
 LIMIT = "/v1/operator/rate-limit"
 RATE = {"Rate": 1000, "TTL": "1s"}
 rows(("GET /v1/operator/clients", "operator:read"),

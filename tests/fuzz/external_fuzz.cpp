@@ -3,7 +3,9 @@
 
 #include "http/ca/providers.hpp"
 #include "http/cli/migrate/assessment.hpp"
+#include "http/cloud/backup_list.hpp"
 #include "http/cloud/discover.hpp"
+#include "http/cloud/s3_bucket.hpp"
 #include "http/records/migration/operator_records.hpp"
 
 #include <cstddef>
@@ -30,5 +32,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)http::read_consul_connection(setting);
   (void)http::check_consul_server(rest, "dc1", "deny");
   (void)http::check_management_token(rest);
+  namespace cloud = http::cloud;
+  (void)cloud::parse_s3_url("s3://" + setting);
+  io.variable = [](auto& name) {
+    return name == "AWS_ACCESS_KEY_ID" ? "id" : "";
+  };
+  cloud::s3_bucket bucket(*cloud::parse_s3_url("s3://abc"), io, [](auto) {});
+  if (auto files = bucket.list())
+    (void)cloud::encode_backup_listing({setting, *files});
+  (void)cloud::render_backup_list({{"", cloud::decode_backup_listing(rest)}},
+                                  {});
   return 0;
 }

@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/snapshot/snapshot_file.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/backup_names.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -80,6 +81,18 @@ void tell_left_out(call& c, client::response& answer, const std::string& who) {
              " does not support: " + missing);
 }
 
+result<snapshot_input> open_for_restore(const client::client& api,
+                                        const std::string& name,
+                                        const std::string& key_file) {
+  std::error_code ignored;
+  if (!backup_time(name) || std::filesystem::exists(name, ignored))
+    return snapshot_input::open(name, key_file);
+  if (!key_file.empty())
+    return bad_input("-encryption-key-file needs a file or URL; the servers "
+                     "decrypt a listed backup with their own key file");
+  return snapshot_input::open_listed(api, name);
+}
+
 } // namespace
 
 int snapshot_save(call& c) {
@@ -124,6 +137,8 @@ int snapshot_restore(call& c) {
   c.flags.boolean(
       "dry-run", is_dry_run,
       "With -only, print what would change without changing anything.");
+  std::string key_file;
+  declare_key_file_flag(c, key_file);
   if (auto code = parse_file_name(c))
     return *code;
   if (is_dry_run && only.empty())
@@ -132,7 +147,7 @@ int snapshot_restore(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  auto file = file_stream::open(c.arguments()[0]);
+  auto file = open_for_restore(*api, c.arguments()[0], key_file);
   if (!file)
     return c.refuse("Error opening snapshot file", file);
   auto ask = api->write("PUT", only.empty() ? "/v1/snapshot"

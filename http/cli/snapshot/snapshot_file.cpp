@@ -39,7 +39,7 @@ result<client::response> download_snapshot(const client::client& api,
 
 status verify_download(const client::request& request, const std::string& path,
                        std::ostream& errors) {
-  auto file = file_stream::open(path);
+  auto file = snapshot_input::open(path, "");
   if (!file)
     return named("Error opening snapshot file for verify", file.failure());
   auto facts = read_snapshot(*file, errors);
@@ -66,7 +66,7 @@ std::optional<int> parse_file_name(call& c) {
   return std::nullopt;
 }
 
-result<archive_facts> read_snapshot(file_stream& file, std::ostream& errors,
+result<archive_facts> read_snapshot(snapshot_input& file, std::ostream& errors,
                                     const state_visitor& visit) {
   progress_line progress(errors, "Verifying snapshot", file.size());
   archive_reader reader(visit);
@@ -103,7 +103,7 @@ result<client::response> save_snapshot(const client::client& api,
 
 result<client::response> upload_snapshot(const client::client& api,
                                          client::request request,
-                                         file_stream& file,
+                                         snapshot_input& file,
                                          std::ostream& errors) {
   request.source_bytes = file.size();
   progress_line progress(errors, "Uploading snapshot", request.source_bytes);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "http/cli/call.hpp"
+#include "http/cli/snapshot/snapshot_input.hpp"
 #include "http/file.hpp"
 
 #include <string>
@@ -14,7 +14,7 @@ std::optional<int> parse_file_name(call& c);
 
 /// Reads and verifies an archive, and passes its state to `visit`. Progress
 /// goes to `errors`, if that is a terminal.
-result<archive_facts> read_snapshot(file_stream& file, std::ostream& errors,
+result<archive_facts> read_snapshot(snapshot_input& file, std::ostream& errors,
                                     const state_visitor& visit = {});
 
 /// Downloads a snapshot into the file `unverified`, reads it again and renames
@@ -29,7 +29,7 @@ result<client::response> save_snapshot(const client::client& api,
 /// Sends the request with the file as its body.
 result<client::response> upload_snapshot(const client::client& api,
                                          client::request request,
-                                         file_stream& file,
+                                         snapshot_input& file,
                                          std::ostream& errors);
 
 } // namespace praetor::http::cli

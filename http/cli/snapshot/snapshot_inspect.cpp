@@ -91,10 +91,10 @@ std::string_view leading_segments(std::string_view key, std::uint64_t depth) {
 
 // Reads the command's file once, because it may be a pipe.
 result<archive_facts> extract_snapshot(
-    call& c, std::ostream& progress,
+    call& c, const std::string& key_file, std::ostream& progress,
     const std::function<status(const snapshot_source&)>& extract,
     const std::function<void(const archive_facts&)>& on_verified = {}) {
-  auto file = file_stream::open(c.arguments()[0]);
+  auto file = snapshot_input::open(c.arguments()[0], key_file);
   if (!file)
     return named("Error opening snapshot file", file.failure());
   result<archive_facts> facts = archive_facts();
@@ -133,6 +133,8 @@ int snapshot_inspect(call& c) {
                  "Another value implies -kvdetails.");
   c.flags.text("kvfilter", kv_filter,
                "Break down only keys with this prefix. Implies -kvdetails.");
+  std::string key_file;
+  declare_key_file_flag(c, key_file);
   if (auto code = parse_file_name(c))
     return *code;
   if (kv_depth == 0)
@@ -146,10 +148,10 @@ int snapshot_inspect(call& c) {
     if (kv_details && !key.empty() && key.starts_with(kv_filter))
       keys.add(leading_segments(key, kv_depth), size);
   };
-  auto facts =
-      extract_snapshot(c, c.to.err, [&](const snapshot_source& source) {
-        return c.node.measure_snapshot(source, count);
-      });
+  auto facts = extract_snapshot(c, key_file, c.to.err,
+                                [&](const snapshot_source& source) {
+                                  return c.node.measure_snapshot(source, count);
+                                });
   if (!facts)
     return c.refuse(facts.failure().text);
   auto metadata = snapshot_metadata(*facts);
@@ -170,6 +172,8 @@ int snapshot_inspect(call& c) {
 }
 
 int snapshot_decode(call& c) {
+  std::string key_file;
+  declare_key_file_flag(c, key_file);
   if (auto code = parse_file_name(c))
     return *code;
   bool has_header = false;
@@ -190,7 +194,7 @@ int snapshot_decode(call& c) {
     return c.node.decode_snapshot(with_header, c.to);
   };
   std::ostringstream no_progress; // it would mix with the records
-  auto facts = extract_snapshot(c, no_progress, decode, print_header);
+  auto facts = extract_snapshot(c, key_file, no_progress, decode, print_header);
   return facts ? 0 : c.refuse(facts.failure().text);
 }
 

@@ -13,15 +13,16 @@ using namespace std::chrono_literals;
 struct keeper_fixture {
   tests::actor_world world;
   tests::fake_raft raft{world};
+  std::shared_ptr<storage::simulated_disk> shared_disk =
+      std::make_shared<storage::simulated_disk>();
+  storage::simulated_disk& disk = *shared_disk;
   std::shared_ptr<backup_folder> folder = make_folder();
-  storage::simulated_disk& disk =
-      static_cast<storage::simulated_disk&>(*folder->disk);
   std::shared_ptr<backup_reports> reports = no_backups();
   backup_keeper_actor keeper = spawn_keeper();
 
-  static std::shared_ptr<backup_folder> make_folder() {
+  std::shared_ptr<backup_folder> make_folder() {
     auto made = std::make_shared<backup_folder>();
-    made->disk = std::make_unique<storage::simulated_disk>();
+    made->store = open_backup_directory(shared_disk, "b");
     made->path = "b";
     made->retain = 2;
     return made;

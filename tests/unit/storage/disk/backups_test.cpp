@@ -14,7 +14,7 @@ struct folder {
     REQUIRE(disk.create_directory("b").has_value());
     REQUIRE(disk.sync_directory("b").has_value());
   }
-  result<backup> write(wall_ns now, status verdict = {}) {
+  result<std::uint64_t> write(wall_ns now, status verdict = {}) {
     std::size_t offset = 0;
     auto next_chunk = [&] {
       auto chunk = bytes.substr(offset, 2000);
@@ -40,10 +40,10 @@ struct folder {
 TEST_CASE_FIXTURE(folder, "a backup is read again before it has its name") {
   auto made = write(17);
   REQUIRE(made.has_value());
-  CHECK(*made == backup{17, 5000});
+  CHECK(*made == 5000);
   CHECK(seen == bytes);
   CHECK(names() == std::vector<std::string>{"consul-17.snap"});
-  CHECK(**find_backup(disk, "b") == backup{17, 5000});
+  CHECK(list_backup_files(disk, "b")->front().bytes == 5000);
   disk.crash();
   CHECK(disk.read_all("b/consul-17.snap", 9999).value() == bytes);
 }
@@ -51,7 +51,6 @@ TEST_CASE_FIXTURE(folder, "a backup is read again before it has its name") {
 TEST_CASE_FIXTURE(folder, "one that cannot be restored is no backup") {
   CHECK(write(17, fail(errc::corrupt, "bad")).failure().text == "bad");
   CHECK(names().empty());
-  CHECK_FALSE(find_backup(disk, "b")->has_value());
 }
 
 TEST_CASE_FIXTURE(folder, "whatever call fails, there is a backup or none") {
@@ -82,16 +81,6 @@ TEST_CASE_FIXTURE(folder, "an incomplete file is removed before a backup") {
   disk.set_room(100);
   CHECK(!write(3));
   CHECK(names() == std::vector<std::string>{"consul-1.snap"});
-}
-
-TEST_CASE_FIXTURE(folder, "old backups go, and what a crash has left") {
-  for (wall_ns now = 1; now <= 4; ++now)
-    REQUIRE(write(now).has_value());
-  REQUIRE(disk.open("b/consul-5.snap.new", open_mode::create_new).has_value());
-  REQUIRE(disk.open("b/notes", open_mode::create_new).has_value());
-  REQUIRE(remove_old_backups(disk, "b", 2).has_value());
-  CHECK(names() ==
-        std::vector<std::string>{"consul-3.snap", "consul-4.snap", "notes"});
 }
 
 } // namespace backups_test

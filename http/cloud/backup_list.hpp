@@ -1,0 +1,28 @@
+#pragma once
+
+// The responses of GET /v1/snapshot/list.
+
+#include "protocol/base/backup_catalog.hpp"
+
+namespace praetor::http::cloud {
+
+/// What one server finds in its `snapshot.path`.
+struct backup_listing {
+  std::string path; // empty: the server saves no backups
+  std::vector<stored_file> files;
+};
+
+/// Omits the files that are neither backups nor their labels.
+std::string encode_backup_listing(const backup_listing& listing);
+result<backup_listing> decode_backup_listing(std::string_view json);
+
+struct server_backups {
+  std::string server; // empty if the CLI has read the location itself
+  result<backup_listing> listing;
+};
+
+/// Lists each backup once, newest first, and the servers that failed.
+std::string render_backup_list(const std::vector<server_backups>& servers,
+                               const backup_label& running);
+
+} // namespace praetor::http::cloud
