@@ -22,6 +22,11 @@ server:
   antiAffinity: preferred
   storage: 10Gi
   storageClass: ""
+  backups:
+    path: ""
+    credentialsSecret: ""
+    encryptionKeySecret: ""
+  serviceAccountAnnotations: {}
   config: {}
   configSecret: ""
   resources:

@@ -53,6 +53,13 @@ chart.hcl: |
   enrollment { dns_sans = {{ toJson $names }} }
   {{- if eq (last .) "server" }}
   autopilot { min_quorum = 3 }
+  {{- $backups := $.Values.server.backups | default dict }}
+  snapshot {
+    path = {{ $backups.path | default "/consul/data/backups" | quote }}
+    {{- if $backups.encryptionKeySecret }}
+    encryption_key_file = "/consul/backup/key"
+    {{- end }}
+  }
   {{- end }}
 {{- $values := get $.Values (last .) }}
 values.json: {{ $values.config | default dict | toJson | quote }}
@@ -100,6 +107,9 @@ spec:
     {{- if eq (last .) "client" }}
     - {name: data, emptyDir: {}}
     {{- end }}
+    {{- with ($values.backups).encryptionKeySecret }}
+    - {name: backup-key, secret: {secretName: {{ quote . }}}}
+    {{- end }}
     - name: config
       projected:
         sources:
@@ -122,6 +132,12 @@ spec:
         - {name: tmp, mountPath: /tmp}
         - {name: data, mountPath: /consul/data}
         - {name: config, mountPath: /consul/config}
+        {{- if ($values.backups).encryptionKeySecret }}
+        - {name: backup-key, mountPath: /consul/backup}
+        {{- end }}
+      {{- with ($values.backups).credentialsSecret }}
+      envFrom: [{secretRef: {name: {{ quote . }}}}]
+      {{- end }}
       env:
         - name: POD_IP
           valueFrom: {fieldRef: {fieldPath: status.podIP}}

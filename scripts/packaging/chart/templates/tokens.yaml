@@ -12,6 +12,9 @@ kind: ConfigMap
 apiVersion: v1
 kind: ServiceAccount
 {{ include "praetor.metadata" $server }}
+  {{- with .Values.server.serviceAccountAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
