@@ -1,5 +1,6 @@
 #include "actors/acl/access.hpp"
 
+#include "actors/acl/owner_secret.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "protocol/base/errors.hpp"
 
@@ -29,6 +30,8 @@ access_rules make_access_rules(const agent_config& config) {
   made.lists_need_rights = acl.enable_key_list_policy;
   made.datacenter = config.datacenter;
   made.node = config.node_name;
+  if (!config.server && config.tls.enrollment.is_applied)
+    made.owner_secret = owner_secret();
   bool is_primary = config.primary_datacenter.empty() ||
                     config.primary_datacenter == config.datacenter;
   made.asks_others = !config.server || !is_primary;
@@ -127,6 +130,9 @@ result<model::rights> access_control::rights_of(const std::string& secret,
 
 result<model::rights> access_control::rights_here(const std::string& secret,
                                                   const storage::state& state) {
+  if (is_owner(secret))
+    return model::rights(std::make_shared<const model::authorizer>(
+        model::agent_owner_rights(rules_.node)));
   auto& master = own()->agent_master;
   if (!secret.empty() && secret == master)
     return model::rights(std::make_shared<const model::authorizer>(
@@ -170,7 +176,7 @@ access_control::identify(const std::string& secret,
 bool access_control::must_ask(const std::string& secret) const {
   if (!rules_.asks_others || (!secret.empty() && secret == own()->agent_master))
     return false;
-  if (is_known_here(secret))
+  if (is_known_here(secret) || is_owner(secret))
     return false;
   auto* found = find(secret);
   return !found || found->until <= time_->now();

@@ -100,6 +100,7 @@ struct access_rules {
   bool lists_need_rights = false;
   std::string datacenter;
   std::string node;
+  std::string owner_secret; // empty unless this is an enrolled client agent
   bool asks_others = false;
   std::string primary; // the datacenter that is asked; empty: our servers
   span ttl = std::chrono::seconds(30); // of what others have said
@@ -124,6 +125,9 @@ public:
 
   const access_rules& rules() const { return rules_; }
   token_store::ptr own() const { return own_->now(); }
+  bool is_owner(const std::string& secret) const {
+    return !secret.empty() && secret == rules_.owner_secret;
+  }
 
   /// What a secret allows; none: that of the anonymous token.
   result<model::rights> rights_of(const std::string& secret,

@@ -109,9 +109,23 @@ void wait_at_agent(const open_request& to, const serving_parts& with,
              });
 }
 
+// The servers do not know the owner's token, so maintenance reaches the catalog
+// with the token of the node, or with the one that registered the service.
+bool admit_owner_maintenance(const access_control& access,
+                             http::agent_action& action) {
+  using namespace http::agent;
+  const bool is_node = std::holds_alternative<node_maintenance>(action.request);
+  if (!access.is_owner(action.token) ||
+      (!is_node &&
+       !std::holds_alternative<service_maintenance>(action.request)))
+    return false;
+  action.token = is_node ? agent_secret(*access.own()) : "";
+  return true;
+}
+
 void ask_agent_with_rights(const open_request& to, const serving_parts& with,
                            http::agent_action&& asked) {
-  if (!with.access ||
+  if (!with.access || admit_owner_maintenance(*with.access, asked) ||
       (std::holds_alternative<http::agent::order_step>(asked.request) &&
        is_trusted_agent(with, asked.token)))
     return ask_agent(to, with, std::move(asked));

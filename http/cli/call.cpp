@@ -54,11 +54,19 @@ bool has_local_admin(const command& what) {
   return what.takes != connection::none;
 }
 
+bool is_for_local_agent(const command& what) {
+  for (std::string_view path :
+       {"doctor", "info", "leave", "maint", "members", "monitor", "reload"})
+    if (path == what.path)
+      return true;
+  return false;
+}
+
 // Follows the precedence of client::resolve.
 std::string token_origin(const client::overrides& flags,
                          const client::settings& used) {
   if (!used.admin_token.empty())
-    return "the server's token for local administration";
+    return "the host's token for local administration";
   if (used.token.empty())
     return "the agent's default token, because no token was given";
   if (!flags.token_file.value_or("").empty())
@@ -104,9 +112,11 @@ void call::declare_connection() {
                variable("HTTP_TOKEN_FILE"));
   if (has_local_admin(what_))
     add_text(flags, "data-dir", how.data_dir, "path",
-             "Data directory of a server on this host that was set up with "
-             "cluster init or join. Its owner needs no address or token. "
-             "Defaults to PRAETOR_DATA_DIR or /var/lib/praetor.");
+             std::string("Data directory of ") +
+                 (is_for_local_agent(what_) ? "an agent" : "a server") +
+                 " on this host that was set up with "
+                 "cluster init or join. Its owner needs no address or token. "
+                 "Defaults to PRAETOR_DATA_DIR or /var/lib/praetor.");
   add_text(flags, "ca-file", how.ca_file, "value",
            "CA file for verifying the agent's TLS certificate." +
                variable("CACERT"));
@@ -182,8 +192,9 @@ std::optional<int> call::parse() {
 client::client* call::connect(const char* problem) {
   auto settings = client::resolve(how, client::process_environment());
   if (settings && has_local_admin(what_))
-    if (auto ok = client::select_local_admin(how, client::process_environment(),
-                                             *settings);
+    if (auto ok =
+            client::select_local_admin(how, client::process_environment(),
+                                       *settings, is_for_local_agent(what_));
         !ok)
       settings = ok.failure();
   if (!settings) {

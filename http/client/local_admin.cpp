@@ -21,9 +21,10 @@ error admin_access_error(int number) {
     return fail(errc::denied, "permission denied; run the command as root or "
                               "as the owner of the directory");
   if (number == ENOENT || number == ECONNREFUSED)
-    return fail(errc::unavailable,
-                "no server that was set up with 'praetor cluster' is running "
-                "there; start it, or use -http-addr and an ACL token");
+    return fail(
+        errc::unavailable,
+        "no server or client that was set up with 'praetor cluster' is running "
+        "there; start it, or use -http-addr and an ACL token");
   return fail(errc::io, health::system_error_text(number));
 }
 
@@ -64,11 +65,11 @@ bool shares_network_namespace(pid_t process) {
 // The listener must be able to read the file itself. Otherwise a link could
 // make root send it another user's secret.
 result<std::string> read_admin_token(const std::string& directory,
-                                     uid_t listener) {
-  const int file = ::open((directory + "/admin-token").c_str(),
+                                     const std::string& name, uid_t listener) {
+  const int file = ::open((directory + "/" + name).c_str(),
                           O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
   if (file < 0)
-    return named("admin-token", admin_access_error(errno));
+    return named(name, admin_access_error(errno));
   struct stat info {};
   std::array<char, 256> text{};
   const bool is_own =
@@ -77,9 +78,9 @@ result<std::string> read_admin_token(const std::string& directory,
   ::close(file);
   if (!is_own)
     return fail(errc::denied,
-                "the socket and admin-token belong to different users");
+                "the socket and " + name + " belong to different users");
   if (size <= 0)
-    return fail(errc::corrupt, "admin-token is empty or unreadable");
+    return fail(errc::corrupt, name + " is empty or unreadable");
   return std::string(
       trimmed(std::string_view(text.data(), static_cast<std::size_t>(size))));
 }
@@ -94,7 +95,8 @@ bool is_servers_address(const std::string& directory,
 }
 
 status use_admin_socket(const std::optional<std::string>& data_dir,
-                        bool has_address, settings& resolved) {
+                        bool has_address, bool is_for_agent,
+                        settings& resolved) {
   auto directory = pin_admin_directory(data_dir.value_or(packaged_data_dir));
   if (!directory)
     return directory.failure();
@@ -107,9 +109,17 @@ status use_admin_socket(const std::optional<std::string>& data_dir,
     return fail(errc::unavailable,
                 "the server is in another network namespace");
   if (has_address && !is_servers_address(*directory, resolved))
-    return bad_input("-http-addr is not an address of that server; omit it, "
-                     "or use an ACL token instead of -data-dir");
-  auto token = read_admin_token(*directory, listener->uid);
+    return bad_input(
+        "-http-addr is not an address of that server or client; omit it, "
+        "or use an ACL token instead of -data-dir");
+  const bool is_client =
+      ::access((*directory + "/" + owner_token_name).c_str(), F_OK) == 0;
+  if (is_client && !is_for_agent)
+    return bad_input("the owner of a client agent can run only doctor, info, "
+                     "leave, maint, members, monitor and reload; run this "
+                     "command on a server, or use an ACL token instead");
+  auto token = read_admin_token(
+      *directory, is_client ? owner_token_name : "admin-token", listener->uid);
   if (!token)
     return token.failure();
   resolved.scheme = "http";
@@ -117,6 +127,7 @@ status use_admin_socket(const std::optional<std::string>& data_dir,
   resolved.path_prefix.clear();
   resolved.tls_server_name.clear();
   resolved.admin_token = *token;
+  resolved.is_client_owner = is_client;
   return {};
 }
 
@@ -139,11 +150,13 @@ result<std::string> pin_admin_directory(const std::string& data_dir) {
 }
 
 status select_local_admin(const overrides& flags, const environment& env,
-                          settings& resolved) {
+                          settings& resolved, bool is_for_agent) {
   bool has_address = !flags.address.value_or("").empty();
   const bool has_token_flag = flags.token || flags.token_file;
   if (flags.data_dir) {
-    if (auto ok = use_admin_socket(flags.data_dir, has_address, resolved); !ok)
+    if (auto ok = use_admin_socket(flags.data_dir, has_address, is_for_agent,
+                                   resolved);
+        !ok)
       return named("data directory " + *flags.data_dir, ok.failure());
     (has_token_flag ? resolved.admin_token : resolved.token).clear();
     return {};
@@ -153,8 +166,8 @@ status select_local_admin(const overrides& flags, const environment& env,
     return {};
   has_address = has_address || !look_up(env, "HTTP_ADDR").value_or("").empty();
   // After a failure, the command runs without a token, as on any other host.
-  static_cast<void>(
-      use_admin_socket(env("PRAETOR_DATA_DIR"), has_address, resolved));
+  static_cast<void>(use_admin_socket(env("PRAETOR_DATA_DIR"), has_address,
+                                     is_for_agent, resolved));
   return {};
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
-// Local administration of an enrolled server. A private directory contains a
-// socket of the HTTP API and a management token, which is sent only to that
-// socket.
+// Local administration of an enrolled host. A private directory contains a
+// socket of the HTTP API and a token, which is sent only to that socket. A
+// server has a management token, and a client agent one for itself only.
 
 #include "http/client/settings.hpp"
 
@@ -11,6 +11,7 @@ namespace praetor::http::client {
 inline constexpr const char* packaged_data_dir = "/var/lib/praetor";
 inline constexpr const char* admin_directory_name = "cluster";
 inline constexpr const char* admin_socket_name = "admin.sock";
+inline constexpr const char* owner_token_name = "owner-token";
 /// The addresses of the server's HTTP API, one on each line.
 inline constexpr const char* admin_addresses_name = "http-addresses";
 
@@ -20,8 +21,9 @@ result<std::string> pin_admin_directory(const std::string& data_dir);
 
 /// Directs `resolved` to the server of -data-dir, or fails. Without that flag,
 /// does so for this host's server if it is accessible, and if neither a token
-/// nor another agent was selected.
+/// nor another agent was selected. A client agent qualifies only for a command
+/// that `is_for_agent`.
 status select_local_admin(const overrides& flags, const environment& env,
-                          settings& resolved);
+                          settings& resolved, bool is_for_agent = false);
 
 } // namespace praetor::http::client

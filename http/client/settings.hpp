@@ -61,6 +61,7 @@ struct settings {
   /// Sent to `socket_path` if `token` is empty. It is separate because some
   /// commands pass `token` on to other programs.
   std::string admin_token = {};
+  bool is_client_owner = false; // `admin_token` is valid only for that agent
 };
 
 /// A variable of the environment, or nothing.

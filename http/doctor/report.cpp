@@ -319,7 +319,7 @@ json::value read_fleet(const api_reader& api, cluster_facts& facts) {
   return nullptr;
 }
 
-result<cluster_facts> read_facts(const api_reader& api) {
+result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
   auto leader = api("/v1/status/leader");
   if (!leader)
     return leader.failure();
@@ -334,7 +334,11 @@ result<cluster_facts> read_facts(const api_reader& api) {
   // Each further request would wait for a server to resolve its token.
   if (!facts.connection_failure.empty() && !facts.failed_reads.empty())
     return facts;
-  if (has_servers)
+  if (is_client_owner && has_servers)
+    if (auto servers = api("/v1/operator/servers"))
+      facts.is_local_only = servers->status == 403;
+  const bool reads_servers = has_servers && !facts.is_local_only;
+  if (reads_servers)
     for (const auto& one :
          items_of(read(api, "server status", "/v1/operator/servers", facts)))
       facts.agents.push_back(server_from(one));
@@ -342,8 +346,8 @@ result<cluster_facts> read_facts(const api_reader& api) {
   for (const auto& one : items_of(members))
     if (number_of(one, "Status") != left_status)
       facts.members.push_back(member_facts_from(one));
-  auto fleet = has_servers ? read_fleet(api, facts) : nullptr;
-  if (has_leader)
+  auto fleet = reads_servers ? read_fleet(api, facts) : nullptr;
+  if (has_leader && reads_servers)
     add_leader_facts(api, members, facts);
   add_client(api, facts);
   // Without a leader, the DNS token may seem to have no permissions.
@@ -359,17 +363,17 @@ result<cluster_facts> read_facts(const api_reader& api) {
 
 // The leader can be lost between any two requests. Each further request to the
 // servers would then wait for rpc_hold_timeout, so it is not sent.
-result<cluster_facts> gather(const api_reader& api) {
+result<cluster_facts> gather(const api_reader& api, bool is_client_owner) {
   std::optional<client::response> leader_error;
-  auto facts =
-      read_facts([&](const std::string& path) -> result<client::response> {
-        if (leader_error && needs_local_servers(path))
-          return *leader_error;
-        auto response = api(path);
-        if (shows_lost_leader(path, response))
-          leader_error = *response;
-        return response;
-      });
+  auto guarded = [&](const std::string& path) -> result<client::response> {
+    if (leader_error && needs_local_servers(path))
+      return *leader_error;
+    auto response = api(path);
+    if (shows_lost_leader(path, response))
+      leader_error = *response;
+    return response;
+  };
+  auto facts = read_facts(guarded, is_client_owner);
   if (facts && leader_error)
     facts->has_leader = false;
   if (facts && leader_error && is_no_server(leader_error->body))

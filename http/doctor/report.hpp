@@ -12,8 +12,10 @@ namespace praetor::http::doctor {
 /// Sends a GET request for a path of the HTTP API.
 using api_reader = std::function<result<client::response>(const std::string&)>;
 
-/// Fails only if the agent is unreachable; other failures become facts.
-result<health::cluster_facts> gather(const api_reader& api);
+/// Fails only if the agent is unreachable; other failures become facts. The
+/// owner of a client agent expects no access to the rest of the cluster.
+result<health::cluster_facts> gather(const api_reader& api,
+                                     bool is_client_owner = false);
 
 std::string to_json(const std::vector<health::finding>& found);
 

@@ -479,7 +479,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   for (auto& peering : facts.peerings)
     judge_peering(peering, out);
   judge_exports(facts, out);
-  if (facts.has_leader)
+  if (facts.has_leader && !facts.is_local_only)
     judge_backups(facts, out);
   judge_certificate("The root certificate of the Connect CA",
                     facts.mesh_root_seconds,

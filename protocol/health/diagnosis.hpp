@@ -108,6 +108,7 @@ struct finding;
 
 struct cluster_facts {
   bool has_leader = false;
+  bool is_local_only = false; // the caller may examine only the queried agent
   /// Why the queried agent reaches no server. Nothing is then known about them.
   std::string connection_failure;
   std::string reported_leader; // a server that claims so over gossip

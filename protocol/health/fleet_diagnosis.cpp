@@ -152,6 +152,10 @@ void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
       "Upgrade, or run doctor on those hosts.");
   add(severity::note, facts.unexamined, "the token may not read them",
       "Use a token with the policy builtin/global-read-only.");
+  if (facts.is_local_only)
+    add(severity::note, {"the servers and the other agents"},
+        "the owner of a client agent may not read them",
+        "Run doctor on a server.");
   if (facts.fleet.is_filtered)
     add(severity::warning, {"some agents"}, "the token may not read them",
         doctor_token_advice);

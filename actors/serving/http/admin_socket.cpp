@@ -1,5 +1,6 @@
 #include "actors/serving/http/admin_socket.hpp"
 
+#include "actors/acl/owner_secret.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/messages/job_board.hpp"
 #include "http/client/local_admin.hpp"
@@ -46,7 +47,7 @@ std::string list_api_addresses(const std::vector<endpoint>& endpoints,
 std::unique_ptr<io::listener> open_admin_socket(const agent_config& config,
                                                 io::listener::accepted accept) {
   namespace client = http::client;
-  if (!config.server || !config.tls.enrollment.is_applied)
+  if (!config.tls.enrollment.is_applied)
     return nullptr;
   // Kubernetes gives a group access to a volume whenever it mounts it.
   ::chmod((config.data_dir + "/" + client::admin_directory_name).c_str(),
@@ -62,6 +63,9 @@ std::unique_ptr<io::listener> open_admin_socket(const agent_config& config,
           list_api_addresses(config.addresses.https, "https://",
                              config.ports.https),
       http::if_there::replace);
+  if (saved && !config.server)
+    saved = http::write_secret_file(*directory + "/" + client::owner_token_name,
+                                    owner_secret(), http::if_there::replace);
   if (!saved)
     report_admin_socket(saved.failure());
   auto path = *directory + "/" + client::admin_socket_name;

@@ -129,6 +129,8 @@ void find_holder(http_session_ptr self, const std::string& token,
   if (!token.empty() && token == access->own()->agent_master)
     return then(
         {"agent-recovery:" + access->rules().node, "Agent Recovery Token"});
+  if (access->is_owner(token))
+    return then({"agent-owner:" + access->rules().node, "Agent Owner Token"});
   if (access->is_known_here(token)) {
     auto newest = services.readers->newest();
     return then(holder_of(newest->acl.token_of_secret(

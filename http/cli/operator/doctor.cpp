@@ -24,7 +24,13 @@ int doctor(call& c) {
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
-  auto gathered = doctor::gather([&](const std::string& path) {
+  // The servers do not know an owner's token, but may accept the default token.
+  auto how = api->how();
+  const bool is_owner = how.is_client_owner && !how.admin_token.empty();
+  if (is_owner)
+    how.admin_token.clear();
+  const client::client cluster(how);
+  auto read = [&](const std::string& path) {
     client::request request;
     request.timeout = std::chrono::seconds(30); // the agent may be frozen
     constexpr std::string_view datacenter_query = "?dc=";
@@ -33,8 +39,9 @@ int doctor(call& c) {
     if (query != path.npos)
       request.query.emplace_back("dc",
                                  path.substr(query + datacenter_query.size()));
-    return api->call(request);
-  });
+    return (path.starts_with("/v1/agent/") ? *api : cluster).call(request);
+  };
+  auto gathered = doctor::gather(read, is_owner);
   if (!gathered) {
     c.refuse("Error querying agent", gathered);
     return has_errors;

@@ -281,4 +281,12 @@ authorizer agent_master_rights(const std::string& node) {
   return {std::move(rules), false, "agent-recovery:" + node};
 }
 
+authorizer agent_owner_rights(const std::string& node) {
+  acl_rules rules;
+  rules.of(resource::agent).exact[node] = access::write;
+  for (auto listed : {resource::node, resource::service})
+    rules.of(listed).prefixes[""] = access::read;
+  return {std::move(rules), false, "agent-owner:" + node};
+}
+
 } // namespace praetor::model

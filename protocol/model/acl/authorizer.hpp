@@ -137,5 +137,7 @@ using rights = std::shared_ptr<const authorizer>;
 /// The rights of the agent's master token, which is for emergencies: it may
 /// read all nodes and control the agent of this one.
 authorizer agent_master_rights(const std::string& node);
+/// Those, and the reads that the tokens on an enrolled host's disk allow.
+authorizer agent_owner_rights(const std::string& node);
 
 } // namespace praetor::model
