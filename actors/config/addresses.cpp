@@ -151,12 +151,30 @@ public:
       }
   }
 
+  // A wildcard and a specific address cannot both be bound to one port.
+  void add_bind_address(std::vector<endpoint>& to) {
+    const auto& bind = out().bind;
+    auto covers = [](const std::string& wide, const std::string& address) {
+      return wide == address || wide == "::" ||
+             (wide == "0.0.0.0" && address.find(':') == address.npos);
+    };
+    if (std::ranges::any_of(to,
+                            [&](auto& at) { return covers(at.host, bind); }))
+      return;
+    std::erase_if(to, [&](auto& at) { return covers(bind, at.host); });
+    to.push_back({bind, false});
+  }
+
   void listeners() {
     auto& texts = draft_.addresses;
     auto& ports = draft_.config.ports;
     listener("addresses.dns", texts.dns, ports.dns, out().dns);
     listener("addresses.http", texts.http, ports.http, out().http);
     listener("addresses.https", texts.https, ports.https, out().https);
+    if (const auto& enabled = draft_.config.tls.enrollment;
+        (enabled.https || enabled.metrics) && ports.https > 0 &&
+        texts.https.empty())
+      add_bind_address(out().https);
     listener("addresses.grpc", texts.grpc, ports.grpc, out().grpc);
     listener("addresses.grpc_tls", texts.grpc_tls, ports.grpc_tls,
              out().grpc_tls);

@@ -157,6 +157,20 @@ void settle_lone_server(agent_config& config) {
   config.bootstrap_expect = 0;
 }
 
+void apply_enrollment_defaults(config_draft& draft) {
+  auto& config = draft.config;
+  const auto& enabled = config.tls.enrollment;
+  auto is_unset = [&](std::string_view key) {
+    return std::ranges::count(draft.named, key, &setting::key) == 0;
+  };
+  if ((enabled.https || enabled.metrics) && is_unset("ports.https"))
+    config.ports.https = enrolled_https_port;
+  if (enabled.grpc && is_unset("ports.grpc"))
+    config.ports.grpc = 8502;
+  if (enabled.metrics && is_unset("telemetry.prometheus_retention_time"))
+    config.telemetry.prometheus_retention_time = 1min;
+}
+
 void settle_backups(config_draft& draft) {
   constexpr span interval_min = 1s; // each costs as much as the whole state
   auto& backups = draft.config.backups;
@@ -299,6 +313,7 @@ std::optional<unsigned> file_mode(const std::string& octal) {
 }
 
 status finish_config(config_draft& draft) {
+  apply_enrollment_defaults(draft);
   auto& config = draft.config;
   derive_settings(draft);
   auto& ports = config.ports;

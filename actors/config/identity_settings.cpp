@@ -5,11 +5,44 @@
 #include "actors/config/files.hpp"
 #include "actors/config/node_settings.hpp"
 #include "http/cloud/discover.hpp"
+#include "http/cloud/s3_location.hpp"
 #include "http/json/members.hpp"
+#include "protocol/base/duration.hpp"
 
 #include <boost/json.hpp>
 
 namespace praetor::actors {
+namespace {
+
+void add_inherited_settings(const agent_config& server, model::host_role role,
+                            boost::json::object& settings) {
+  const auto& enabled = server.tls.enrollment;
+  settings["enrollment.https"] = enabled.https;
+  settings["enrollment.grpc"] = enabled.grpc;
+  settings["enrollment.metrics"] = enabled.metrics;
+  // One scrape configuration must fit all hosts.
+  if ((enabled.https || enabled.metrics) && server.ports.https > 0 &&
+      server.ports.https != enrolled_https_port)
+    settings["ports.https"] = server.ports.https;
+  if (role != model::host_role::server)
+    return;
+  const auto& backups = server.backups;
+  if (!backups.encryption_key_file.empty())
+    settings["snapshot.encryption_key_file"] = backups.encryption_key_file;
+  if (!http::cloud::is_s3_url(backups.path))
+    return;
+  settings["snapshot.path"] = backups.path;
+  settings["snapshot.interval"] = format_duration(backups.interval);
+  settings["snapshot.retain"] = backups.retain;
+}
+
+} // namespace
+
+std::string inherited_bucket(const model::host_identity& identity) {
+  auto received = parse_json_object(identity.settings);
+  auto path = received ? http::text_at(*received, "snapshot.path") : "";
+  return http::cloud::is_s3_url(path) ? path : "";
+}
 
 std::string encode_host_settings(const agent_config& server,
                                  const model::host_record& host) {
@@ -18,6 +51,7 @@ std::string encode_host_settings(const agent_config& server,
   client.agent_token = host.agent_token.secret;
   auto settings = distributed_settings(server, client);
   settings["domain"] = server.domain;
+  add_inherited_settings(server, host.role, settings);
   return boost::json::serialize(settings);
 }
 
@@ -34,7 +68,15 @@ result<boost::json::object> host_defaults(const model::host_identity& identity,
   auto set = [&](std::string_view key, const auto& value) {
     set_dotted_key(*settings, key, boost::json::value(value));
   };
-  set("domain", http::text_at(*parse_json_object(identity.settings), "domain"));
+  auto received = *parse_json_object(identity.settings);
+  auto inherit = [&](std::initializer_list<const char*> keys) {
+    for (const auto* key : keys)
+      if (const auto* value = received.if_contains(key))
+        set(key, *value);
+  };
+  set("domain", http::text_at(received, "domain"));
+  inherit({"enrollment.https", "enrollment.grpc", "enrollment.metrics",
+           "ports.https"});
   set("enrollment.enabled", true);
   set("tls.internal_rpc.verify_incoming", true);
   set("tls.internal_rpc.verify_server_hostname", true);
@@ -43,7 +85,10 @@ result<boost::json::object> host_defaults(const model::host_identity& identity,
     return settings;
   set("server", true);
   set("ui_config.enabled", true);
-  set("snapshot.path", data_dir + "/backups");
+  auto bucket = inherited_bucket(identity);
+  set("snapshot.path", bucket.empty() ? data_dir + "/backups" : bucket);
+  inherit(
+      {"snapshot.encryption_key_file", "snapshot.interval", "snapshot.retain"});
   return settings;
 }
 

@@ -35,4 +35,7 @@ std::vector<std::string> with_port(const std::vector<std::string>& addresses,
 
 gossip::keyring keyring_of(const model::cluster_trust& trust);
 
+/// The S3 URL for backups that a server got when it joined; empty if none.
+std::string inherited_bucket(const model::host_identity& identity);
+
 } // namespace praetor::actors

@@ -130,6 +130,15 @@ constexpr setting certificate_table[] = {
     FIXED("enrollment.enabled", config.tls.enrollment.enabled,
           "Refuses to start unless `praetor cluster init` or `join` has "
           "enrolled the data directory."),
+    FIXED("enrollment.https", config.tls.enrollment.https,
+          "Serves HTTPS on port 8501 of client_addr and bind_addr, unless "
+          "other settings name a port or addresses. Joining hosts inherit it."),
+    FIXED("enrollment.grpc", config.tls.enrollment.grpc,
+          "Serves gRPC for Envoy on port 8502 of client_addr, unless "
+          "ports.grpc is set. Joining hosts inherit it."),
+    FIXED("enrollment.metrics", config.tls.enrollment.metrics,
+          "Enables Prometheus metrics, and implies enrollment.https. Joining "
+          "hosts inherit it."),
     FIXED("enrollment.dns_sans", config.tls.enrollment.dns_sans,
           "Additional DNS names for an enrolled host's certificate."),
     FIXED("enrollment.ip_sans", config.tls.enrollment.ip_sans,

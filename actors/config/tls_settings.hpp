@@ -59,6 +59,8 @@ struct auto_config_settings {
                          const auto_config_settings&) = default;
 };
 
+inline constexpr int enrolled_https_port = 8501;
+
 /// For hosts that `praetor cluster` has enrolled.
 struct enrollment_settings {
   bool enabled = false;
@@ -66,6 +68,10 @@ struct enrollment_settings {
   bool is_applied = false;
   /// Set until the first server has created the cluster: its management token.
   std::string founder_token;
+  /// These change the defaults of other settings. Joining hosts inherit them.
+  bool https = false;
+  bool grpc = false;
+  bool metrics = false;
   std::vector<std::string> dns_sans;
   std::vector<std::string> ip_sans;
   friend bool operator==(const enrollment_settings&,

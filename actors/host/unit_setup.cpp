@@ -2,6 +2,7 @@
 
 #include "actors/config/flags.hpp"
 #include "actors/config/identity_files.hpp"
+#include "actors/config/identity_settings.hpp"
 #include "actors/config/local_api.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit.hpp"
@@ -214,8 +215,22 @@ status wait_until_joined(const agent_config& config) {
               "8301/tcp and 8301/udp are open between the hosts");
 }
 
+// Only the enrollment reveals the cluster's bucket, which the directory from
+// `plan_new_host` would override.
+status prefer_inherited_bucket(const unit_plan& plan) {
+  auto identity = load_host_identity(plan.config.data_dir);
+  if (!plan.config.backups.path.empty() || !identity ||
+      inherited_bucket(*identity).empty())
+    return {};
+  auto settings = plan.settings;
+  settings.erase("snapshot");
+  return write_unit_settings(plan.unit, settings);
+}
+
 status start_enrolled_unit(const http::cli::host_setup& setup,
                            const unit_plan& plan) {
+  if (auto ok = prefer_inherited_bucket(plan); !ok)
+    return ok;
   auto config = reload_config(plan.unit.flags);
   if (!config)
     return config.failure();

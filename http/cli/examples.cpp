@@ -70,6 +70,7 @@ constexpr std::string_view example_lines[] = {
     "cluster rotate-gossip-key",
     "cluster init -foreground -data-dir=data -bind=10.0.0.1",
     "cluster adopt -ca=ca.pem -key=ca-key.pem",
+    "cluster scrape-config",
     "cluster set-config -certificate-ttl=24h",
     "kubernetes pre-stop -data-dir=/consul/data",
     "kubernetes ready -data-dir=/consul/data",

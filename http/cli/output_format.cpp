@@ -22,7 +22,7 @@ constexpr auto commands_without_records = std::to_array<std::string_view>(
      "operator rate-limit set",
      // Their result is a file, or text for a file or a reader.
      "acl translate-rules", "debug", "help", "keygen", "login", "snapshot save",
-     "tls ca create", "tls cert create",
+     "tls ca create", "tls cert create", "cluster scrape-config",
      // They print a log, a dialogue or the output of other programs.
      "agent", "cluster init", "cluster join", "connect envoy", "connect proxy",
      "exec", "kubernetes server", "lab", "lock", "migrate", "monitor",

@@ -44,6 +44,13 @@ class Host(Node):
         return Host(self.binary, name, token=self.new_token(role)["Token"],
                     **config).start()
 
+    def scrape_config(self, hosts, ca_file=""):
+        def complete():
+            text = self.as_owner("cluster", "scrape-config",
+                                 f"-write-ca={ca_file}").ok().out
+            return text.count("targets") == hosts and text
+        return until("all hosts are in the catalog", complete)
+
     def until_writable(self, via):
         until("a write", lambda: self.admin(
             "PUT", "/v1/kv/probe", "x", via).status == 200, 40)

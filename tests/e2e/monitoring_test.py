@@ -12,6 +12,7 @@ import urllib.parse
 import urllib.request
 
 from cluster import Cluster, certificates
+from enrolled import Host
 from node import check, contains, equal, main, random_address, run, Skipped
 from node import test, until
 from packages import keep_until_exit, SOURCES
@@ -159,6 +160,28 @@ def incidents(home):
         {"rule_files": [str(FILES / "alerts.yml")], "tests": cases}))
     run(programs() / "promtool", "test", "rules", home / "cases.yml",
         seconds=ANSWER_SECONDS).ok()
+
+
+@test("Prometheus scrapes every host with scrape-config", extended=True)
+def enrolled_hosts(binary, home):
+    tools = programs()
+    server = Host(binary, "s1", "-enable-metrics").start()
+    server.add("web1")
+    (home / "prometheus.yml").write_text(
+        "global: {scrape_interval: 2s}\n"
+        + server.scrape_config(2, home / "ca.pem"))
+    address = f"{random_address()}:{PORT}"
+    with subprocess.Popen([tools / "prometheus", "--log.level=error",
+                           "--config.file=prometheus.yml",
+                           "--storage.tsdb.path=series",
+                           f"--web.listen-address={address}"],
+                          cwd=home) as process:
+        try:
+            until("two targets are up", lambda: "=> 2 " in run(
+                tools / "promtool", "query", "instant", f"http://{address}",
+                "sum(up)").out, 60, 1)
+        finally:
+            process.kill()
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 
 #include "http/cli/cluster/api.hpp"
+#include "http/cli/cluster/scrape_config.hpp"
 #include "http/cli/cluster/setup.hpp"
 #include "http/cli/text.hpp"
 #include "http/pki/host_certificates.hpp"
@@ -203,7 +204,8 @@ constexpr auto cluster_table = std::to_array<command>({
      "Makes this host the first server of a cluster with mutual TLS, gossip "
      "encryption, default-deny ACLs and scheduled backups, and starts it. On a "
      "terminal, prints the join commands and a login for the web UI.\nIt "
-     "accepts the agent's flags, is safe to repeat, and overwrites no data.",
+     "accepts the agent's flags, is safe to repeat, and overwrites no data. "
+     "Hosts that join inherit -enable-https, -enable-grpc and -enable-metrics.",
      connection::none, cluster_init},
     {"cluster join", "Add this host to a secure cluster", "[options] [TOKEN]",
      "Enrolls this host in the role of the join token, and starts its agent. "
@@ -211,6 +213,11 @@ constexpr auto cluster_table = std::to_array<command>({
      "PRAETOR_JOIN_TOKEN.\nIt accepts the agent's flags, is safe to repeat, "
      "and overwrites no data. An enrolled host needs no token.",
      connection::none, cluster_join},
+    {"cluster scrape-config", "Print a Prometheus configuration", "[options]",
+     "Prints a scrape configuration with all enrolled hosts, the CA and a "
+     "token that has only agent:read. The hosts need -enable-metrics.\nRun it "
+     "again after hosts or the CA have changed. The token stays the same.",
+     connection::agent, cluster_scrape_config},
     {"cluster set-config", "Change the lifetime of certificates", "[options]",
      "Sets the lifetime of the certificates that enrolled hosts receive.",
      connection::agent, cluster_set_config},
