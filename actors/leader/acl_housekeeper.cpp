@@ -87,6 +87,11 @@ void look(acl_housekeeper_ptr self) {
   } else if (newest->acl.has_expired(now)) {
     propose(self, {model::acl_remove{
                       model::acl_remove::kind::expired_tokens, {}, {}, now}});
+  } else if (newest->enrollment &&
+             !newest->acl.policy(model::viewer_policy_id) &&
+             state.readers->gossip.allows(model::feature_id::viewer_policy)) {
+    propose(self, {model::put_policy(
+                      *model::builtin_policy(model::viewer_policy_id), false)});
   }
 }
 

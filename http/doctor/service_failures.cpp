@@ -34,7 +34,7 @@ failure_findings(const boost::json::value& report) {
     findings.push_back(
         {severity::note, "unexamined",
          "Not examined, because the token may not read them: some services.",
-         "Use a token with the policy builtin/global-read-only."});
+         "Use a token that can read all nodes and services."});
   if (auto omitted = number_of(report, "Omitted"); omitted > 0)
     findings.push_back(
         {severity::note, "services",

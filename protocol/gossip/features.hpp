@@ -44,6 +44,8 @@ inline constexpr std::array features = {
             "auth methods of type oidc, and the users of tokens and changes"},
     feature{"client-limits", "ft_cl", "client_limits_since",
             "rate limits for tokens and hosts"},
+    feature{"viewer-policy", "ft_vp", "viewer_policy_since",
+            "the ACL policy builtin/viewer"},
 };
 
 /// The value of a server that never ran an earlier release.

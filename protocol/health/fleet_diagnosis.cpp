@@ -151,7 +151,7 @@ void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
       "they or the queried server run an older release",
       "Upgrade, or run doctor on those hosts.");
   add(severity::note, facts.unexamined, "the token may not read them",
-      "Use a token with the policy builtin/global-read-only.");
+      "Use a token with operator = \"read\" and peering = \"read\".");
   if (facts.is_local_only)
     add(severity::note, {"the servers and the other agents"},
         "the owner of a client agent may not read them",

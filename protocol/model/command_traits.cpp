@@ -110,6 +110,10 @@ status acl_gate(command& proposed, feature_set enabled) {
     return ok;
   if (!enabled.allows(feature_id::later_records) && is_of_later_release(change))
     return closed_gate_error();
+  if (const auto* put = std::get_if<acl_policy_put>(&change.what);
+      put && put->policy.id == viewer_policy_id &&
+      !enabled.allows(feature_id::viewer_policy))
+    return closed_gate_error();
   if (!enabled.allows(feature_id::policy_templates) && writes_template(change))
     return template_gate_closed();
   return pass_acl_gate(change, enabled.allows(feature_id::current_api));

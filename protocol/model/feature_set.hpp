@@ -15,6 +15,7 @@ enum class feature_id : std::uint8_t {
   policy_templates,
   single_sign_on,
   client_limits,
+  viewer_policy,
 };
 
 /// The features that all servers have. By default, none is blocked.

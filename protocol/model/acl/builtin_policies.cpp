@@ -10,6 +10,18 @@ namespace {
 
 constexpr std::string_view builtin_prefix = "builtin/";
 
+// keyring:read reveals the gossip key, and acl:read the secrets of auth
+// methods.
+constexpr const char* viewer_rules = R"(operator = "read"
+agent_prefix "" { policy = "read" }
+event_prefix "" { policy = "read" }
+key_prefix "" { policy = "read" }
+node_prefix "" { policy = "read" }
+query_prefix "" { policy = "read" }
+service_prefix "" { policy = "read" }
+session_prefix "" { policy = "read" }
+)";
+
 std::string read_only_rules() {
   constexpr std::string_view write = "\"write\"";
   std::string rules = management_rules;
@@ -33,6 +45,11 @@ std::optional<acl_policy> builtin_policy(std::string_view id) {
         "Builtin Policy that grants unlimited read-only access to all "
         "components";
     made.rules = read_only_rules();
+  } else if (id == viewer_policy_id) {
+    made.name = std::string(builtin_prefix) + "viewer";
+    made.description = "Builtin Policy that grants read-only access, except to "
+                       "ACLs and gossip keys";
+    made.rules = viewer_rules;
   } else {
     return {};
   }

@@ -9,6 +9,11 @@ namespace praetor::model {
 
 struct acl_change;
 
+/// Only enrolled clusters have this policy. Others may replicate their policies
+/// to Consul or to an older datacenter, which would reject its name.
+inline constexpr const char* viewer_policy_id =
+    "00000000-0000-0000-0000-0000000000f0";
+
 /// The built-in policy of this id as it is made, or nothing.
 std::optional<acl_policy> builtin_policy(std::string_view id);
 
