@@ -6,10 +6,29 @@
 #include <array>
 
 namespace praetor::actors {
+
+/// Reads each path at its first use.
+struct tls_file_contents {
+  std::map<std::string, result<std::string>> files;
+  std::map<std::string, result<std::vector<std::string>>> directories;
+
+  const result<std::string>& read(const std::string& path) {
+    if (!files.contains(path))
+      files.emplace(path, http::client::read_file(path));
+    return files.at(path);
+  }
+  const result<std::vector<std::string>>& list(const std::string& path) {
+    if (!directories.contains(path))
+      directories.emplace(path, http::list_files(path));
+    return directories.at(path);
+  }
+};
+
 namespace {
 
-status add_authorities(const std::string& path, tls_identity& into) {
-  auto text = http::client::read_file(path);
+status add_authorities(tls_file_contents& contents, const std::string& path,
+                       tls_identity& into) {
+  const auto& text = contents.read(path);
   if (!text)
     return bad_input("Error loading from " + path + ": " + text.failure().text);
   auto found = http::parse_certificates(*text);
@@ -20,34 +39,36 @@ status add_authorities(const std::string& path, tls_identity& into) {
   return {};
 }
 
-status read_authorities(const tls_protocol_settings& from, tls_identity& into) {
+status read_authorities(tls_file_contents& contents,
+                        const tls_protocol_settings& from, tls_identity& into) {
   if (!from.ca_file.empty())
-    return add_authorities(from.ca_file, into);
+    return add_authorities(contents, from.ca_file, into);
   if (from.ca_path.empty())
     return {};
-  auto files = http::list_files(from.ca_path);
+  const auto& files = contents.list(from.ca_path);
   if (!files)
     return files.failure();
   if (files->empty())
     return bad_input("Error loading from CAPath: no CAs found");
   for (auto& one : *files)
-    if (auto ok = add_authorities(one, into); !ok)
+    if (auto ok = add_authorities(contents, one, into); !ok)
       return ok;
   return {};
 }
 
-} // namespace
-
-result<tls_identity> read_tls_files(const tls_protocol_settings& from,
-                                    bool requests_certificate) {
+result<tls_identity> parse_tls_files(tls_file_contents& contents,
+                                     const tls_protocol_settings& from,
+                                     bool requests_certificate) {
   tls_identity made;
   if (!from.cert_file.empty() && !from.key_file.empty()) {
-    auto own = http::read_key_pair(from.cert_file, from.key_file);
+    const auto& chain = contents.read(from.cert_file);
+    const auto& key = chain ? contents.read(from.key_file) : chain;
+    auto own = key ? http::parse_key_pair(*chain, *key) : key.failure();
     if (!own)
       return bad_input("Failed to load cert/key pair: " + own.failure().text);
     made.own = *std::move(own);
   }
-  if (auto ok = read_authorities(from, made); !ok)
+  if (auto ok = read_authorities(contents, from, made); !ok)
     return ok.failure();
   if (from.verify_incoming && made.authorities.empty())
     return bad_input("VerifyIncoming set but no CA certificates were provided");
@@ -56,6 +77,22 @@ result<tls_identity> read_tls_files(const tls_protocol_settings& from,
         "VerifyIncoming requires either a Cert and Key pair in the "
         "configuration file, or auto_encrypt/auto_config be enabled");
   return made;
+}
+
+} // namespace
+
+void pin_tls_files(tls_settings& tls) {
+  auto contents = std::make_shared<tls_file_contents>();
+  for (auto* protocol : {&tls.rpc, &tls.https, &tls.grpc}) {
+    static_cast<void>(parse_tls_files(*contents, *protocol, true));
+    protocol->contents = contents;
+  }
+}
+
+result<tls_identity> read_tls_files(const tls_protocol_settings& from,
+                                    bool requests_certificate) {
+  auto contents = from.contents ? *from.contents : tls_file_contents();
+  return parse_tls_files(contents, from, requests_certificate);
 }
 
 result<tls_identity> read_rpc_tls_files(const tls_settings& tls) {

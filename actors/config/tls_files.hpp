@@ -25,6 +25,10 @@ struct signed_identity {
   bool names_servers = false; // as verify_server_hostname
 };
 
+/// Reads each file once. The functions below then use these bytes, or report
+/// the failure to read them, so a file cannot change between check and use.
+void pin_tls_files(tls_settings& tls);
+
 /// Reads the files. Fails as well where the settings want certificates that
 /// they do not name.
 result<tls_identity> read_tls_files(const tls_protocol_settings& from,

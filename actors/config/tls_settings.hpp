@@ -5,10 +5,13 @@
 #include "protocol/base/time.hpp"
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 namespace praetor::actors {
+
+struct tls_file_contents;
 
 /// The effective settings of RPC, HTTPS or gRPC, with tls.defaults applied.
 struct tls_protocol_settings {
@@ -20,6 +23,8 @@ struct tls_protocol_settings {
   std::string cipher_suites;
   bool prefer_server_cipher_suites = false;
   bool verify_incoming = false; // off: without certificates nothing works
+  /// Set by `pin_tls_files`. If null, the files are read at each use.
+  std::shared_ptr<const tls_file_contents> contents;
   friend bool operator==(const tls_protocol_settings&,
                          const tls_protocol_settings&) = default;
 };

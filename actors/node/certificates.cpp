@@ -61,9 +61,8 @@ status node_certificates::configure_links(tls_settings files) {
   };
   note_expiry(own->own);
   for (auto* protocol : {&files.https, &files.grpc})
-    if (auto pair =
-            http::read_key_pair(protocol->cert_file, protocol->key_file))
-      note_expiry(*pair);
+    if (auto listener = read_tls_files(*protocol, true))
+      note_expiry(listener->own);
   for (const auto* identity : {&enrolled_, &more_})
     if (auto ok = add_signed(*identity, *own); !ok)
       return ok;

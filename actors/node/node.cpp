@@ -354,6 +354,7 @@ node::~node() = default;
 
 result<std::unique_ptr<node>> node::make(agent_config config,
                                          std::shared_ptr<log_hub> log) {
+  pin_tls_files(config.tls);
   auto made = std::make_unique<parts>(std::move(config));
   made->log = std::move(log);
   if (!made->config.dev_mode) {

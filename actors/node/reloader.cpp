@@ -5,6 +5,7 @@
 #include "actors/config/container.hpp"
 #include "actors/config/flags.hpp"
 #include "actors/config/runnable.hpp"
+#include "actors/config/tls_files.hpp"
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/messages/job_board.hpp"
 #include "protocol/base/strings.hpp"
@@ -103,6 +104,7 @@ config_reloader::apply_files(node& running, reload_trigger trigger) {
   files_.watch_certificates(certificate_paths(plan.config));
   if (auto ok = check_definitions(plan.config); !ok)
     return ok.failure();
+  pin_tls_files(plan.config.tls);
   if (auto ok = check_host(plan.config); !ok)
     return bad_input("Failed reloading tls configuration: " +
                      ok.failure().text);

@@ -2,10 +2,13 @@
 
 import contextlib
 import json
+import os
+import pathlib
 import shutil
 import signal
 import socket
 import ssl
+import threading
 
 from cluster import Cluster, certificates
 from node import Node, check, contains, equal, is_closed, main, run, test, until
@@ -195,6 +198,27 @@ def auto_reload_tls(binary, home):
     equal(node.get("/v1/agent/self")["DebugConfig"]["VerifyIncomingRPC"], True)
     reload(node)
     equal(node.get("/v1/agent/self")["DebugConfig"]["VerifyIncomingRPC"], False)
+
+
+@test("a reload uses the certificate that it has checked")
+def checked_certificate(binary, home):
+    tls = certificates(binary, home / "tls")
+    node = server(binary, home, ports={"https": 8501},
+                  **tls["server"] | {"verify_incoming": False})
+    path = pathlib.Path(tls["server"]["cert_file"])
+    checked = path.read_text()
+    path.unlink()
+    os.mkfifo(path)
+
+    def replace_during_first_read():
+        with open(path, "w") as pipe:
+            os.replace(tls["client"]["cert_file"], path)
+            pipe.write(checked)
+
+    threading.Thread(target=replace_during_first_read, daemon=True).start()
+    reload(node)
+    equal(ssl.get_server_certificate((node.address, 8501)), checked)
+    check("failed to reload" not in node.log(), "a file was read again")
 
 
 if __name__ == "__main__":
