@@ -245,6 +245,7 @@ e2e_extended = e2e_sanitized + [
   'enrollment_mistakes_test',
   'enrollment_test',
   'enrollment_trust_test',
+  'migration_joining_test',
   'migration_bridge_test', 'restore_findings_test',
   'doctor_faults_test', 'false_success_test',
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',

@@ -304,6 +304,15 @@ migration_operator::plan(const migration_order& order) const {
       return fail(errc::conflict,
                   "a migration needs the feature current-api, which is not "
                   "enabled yet; see 'praetor operator features'");
+    if (!newest->migration && !action.force &&
+        context_.config->tls.enrollment.is_applied)
+      return fail(
+          errc::conflict,
+          "Consul's hosts cannot join enrolled servers, which manage "
+          "their own CA and gossip key; start servers with Consul's "
+          "settings instead of 'praetor cluster init', and run 'praetor "
+          "cluster adopt' after the migration, or use -force if you will "
+          "enroll every host with an empty data directory");
     return storage::plan_start(*newest, *action.consul, action.force);
   }
   if (!newest->migration)

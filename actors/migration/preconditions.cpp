@@ -1,6 +1,8 @@
 #include "actors/migration/preconditions.hpp"
 
 #include "actors/config/config.hpp"
+#include "actors/migration/joinable.hpp"
+#include "actors/runtime/blocking_worker.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
@@ -20,7 +22,8 @@ struct consul_probe {
   std::string address;
   std::string path;
   std::function<status(std::string_view body)> check;
-  bool is_optional = false; // a failed request is ignored
+  bool is_optional = false;              // a failed request is ignored
+  span timeout = optional_probe_timeout; // of an optional request
 };
 
 // Runs the probes in order, until one fails.
@@ -38,7 +41,7 @@ struct consul_probes {
     server->addresses = {probes[next].address};
     consul_request call{.target = probes[next].path, .connection = server};
     if (probes[next].is_optional)
-      call.timeout = optional_probe_timeout;
+      call.timeout = probes[next].timeout;
     request(self, client, at::call::value, call)
         .then(
             [*this, next](const consul_response& response) {
@@ -119,6 +122,42 @@ status check_no_fence(std::string_view body) {
       "use -force to lift the fence only if that praetor cluster is gone");
 }
 
+// Adds the checks that Consul's hosts could join this server.
+void add_join_probes(consul_probes& all, const agent_config& config) {
+  // Consul waits for the keys of every member, and fails if one is silent.
+  constexpr span keyring_timeout = std::chrono::seconds(20);
+  const auto address = all.consul.addresses.front();
+  auto own = join_requirements_of(config);
+  auto agent = std::make_shared<std::string>();
+  all.probes.push_back({address, "/v1/agent/self", [=](std::string_view body) {
+                          *agent = body;
+                          return http::check_join_security(own, body);
+                        }});
+  all.probes.push_back({address, "/v1/agent/members",
+                        std::bind_front(http::check_join_networks, own)});
+  if (!own.gossip_keys.empty())
+    all.probes.push_back({address, "/v1/operator/keyring?local-only=true",
+                          std::bind_front(http::check_join_keys, own), true,
+                          keyring_timeout});
+  if (!config.tls.rpc.verify_incoming && !config.tls.verify_outgoing)
+    return;
+  all.done = [=, self = all.self, tls = config.tls,
+              done = all.done](const error& failure) {
+    if (failure.code != errc::ok)
+      return done(failure);
+    auto worker = std::make_shared<blocking_worker>();
+    worker->run<bool>(
+        self,
+        [=]() -> result<bool> {
+          auto ok = check_consul_ca(tls, *agent);
+          return ok ? result<bool>(true) : ok.failure();
+        },
+        [=, worker = worker](const result<bool>& ok) {
+          done(ok ? failure : named("failed to use " + address, ok.failure()));
+        });
+  };
+}
+
 } // namespace
 
 void check_start_preconditions(caf::scheduled_actor* self,
@@ -162,6 +201,7 @@ void check_start_preconditions(caf::scheduled_actor* self,
              ? "/v1/acl/policies"
              : std::string("/v1/catalog/node/") + model::consul_fence_name,
          check_no_fence});
+    add_join_probes(all, *context.current_config());
   }
   all.run();
 }

@@ -14,6 +14,8 @@ struct migration_server_context : bridge_context {
   std::shared_ptr<metrics_registry> metrics;
   /// Returns this server's current `DebugConfig` as JSON.
   std::function<std::string()> own_settings;
+  /// The configuration as of the last reload.
+  std::function<std::shared_ptr<const agent_config>()> current_config;
 
   /// Null if no migration is in progress.
   std::shared_ptr<const model::migration> record() const {

@@ -25,6 +25,7 @@ void node::parts::spawn_migration() {
   context.own_settings = [current = live_config] {
     return describe_config({*current->load(), {}, {}}).to_json().text;
   };
+  context.current_config = [current = live_config] { return current->load(); };
   auto commands = spawn_migration_operator(context);
   auto forwarder = spawn_consul_forwarder(context, commands);
   for (auto& loop : per_loop) {

@@ -21,6 +21,7 @@
 #include "actors/net/dns_sockets.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/last_seen.hpp"
+#include "actors/node/moved_host.hpp"
 #include "actors/node/parts.hpp"
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/consul_folder.hpp"
@@ -364,6 +365,7 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     if (!lock)
       return lock.failure();
     made->lock.emplace(*std::move(lock));
+    protect_moved_host(made->config);
     if (auto ok = check_last_seen(made->config); !ok)
       return ok.failure();
   }

@@ -230,7 +230,8 @@ def enrolled_host(binary, home):
     server = Host(binary, "enrolled").start()
     token = server.new_token()["Token"]
     local = f"-data-dir={server.data_dir}"
-    server.cli("migrate", "start", local, f"-consul-token={CONSUL_TOKEN}",
+    server.cli("migrate", "start", "-force", local,
+               f"-consul-token={CONSUL_TOKEN}",
                f"{consul.address}:{HTTP_PORT}", seconds=SLOW).ok()
     Host(binary, "web", token=token).start()
     until("the cut-over", lambda: server.cli(

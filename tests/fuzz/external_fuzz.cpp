@@ -6,6 +6,7 @@
 #include "http/cloud/backup_list.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/cloud/s3_bucket.hpp"
+#include "http/records/migration/join_obstacles.hpp"
 #include "http/records/migration/operator_records.hpp"
 
 #include <cstddef>
@@ -32,6 +33,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)http::read_consul_connection(setting);
   (void)http::check_consul_server(rest, "dc1", "deny");
   (void)http::check_management_token(rest);
+  for (auto check : {http::check_join_security, http::check_join_keys,
+                     http::check_join_networks})
+    (void)check({.gossip_keys = {setting}}, rest);
   namespace cloud = http::cloud;
   (void)cloud::parse_s3_url("s3://" + setting);
   io.variable = [](auto& name) {

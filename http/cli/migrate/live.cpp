@@ -139,7 +139,9 @@ int migrate_finish(call& c) {
   // A leader of an earlier release does not say which side has the data.
   return is_abandoned.is_null()
              ? 0
-             : c.say("Stop and disable Consul's servers now.");
+             : c.say("Stop and disable Consul's servers now.\nReplace their "
+                     "addresses in retry_join on every host, and remove "
+                     "start_join.");
 }
 
 int migrate_status(call& c) {
