@@ -395,6 +395,18 @@ void rejoin(member_reconciler_ptr self) {
   auto& state = self->state;
   if (state.remembered.empty() || state.members.size() > 1)
     return;
+  // Each join transfers the whole member list, so many would delay an election.
+  constexpr std::size_t sample_spacing = 16;
+  if (state.remembered.size() > 2 * sample_spacing &&
+      !std::exchange(state.has_tried_sample, true)) {
+    gossip_join sample;
+    for (std::size_t i = 0; i < state.remembered.size(); i += sample_spacing)
+      sample.addresses.push_back(state.remembered[i]);
+    request(self, state.prober, at::join::value, sample)
+        .then([](const gossip_joined&) {}, [](caf::error&) {});
+    state.time->remind(self, std::chrono::seconds(2), at::renew::value);
+    return;
+  }
   auto again = [=] {
     auto& state = self->state;
     state.time->remind(self, state.wanted.retry_max, at::renew::value);

@@ -112,7 +112,8 @@ struct member_reconciler_state : member_reconciler_parts {
   /// Agents of the catalog that gossip has not reported, by their names in
   /// lower case, and for how long this server has led without them.
   std::map<std::string, span> unlisted;
-  instant members_due{}; // when the wait for `remembered` ends
+  bool has_tried_sample = false; // of `remembered`
+  instant members_due{};         // when the wait for `remembered` ends
   /// As of the last search for revoked members.
   std::uint64_t trust_generation = 0;
   modify_index restore_index = 0;

@@ -468,6 +468,13 @@ TEST_CASE("those whom an earlier life knew are tried until somebody is "
   CHECK(fixture.joins.size() == 2);
 }
 
+TEST_CASE("a restart in a large pool joins a few members first") {
+  keeper_fixture fixture({}, std::vector<std::string>(64, "10.0.0.9:8301"));
+  CHECK(fixture.joins.at(0).addresses.size() == 4);
+  fixture.world.pass(2s);
+  CHECK(fixture.joins.at(1).addresses.size() == 64);
+}
+
 TEST_CASE_FIXTURE(keeper_fixture, "only a server in Raft closes a gate") {
   auto is_open = [&] {
     world.pass(autopilot_interval);
