@@ -23,9 +23,11 @@ namespace {
 constexpr job_kind identity_job{
     .name = "enrollment",
     .problem = "Failed to refresh the certificate and keys",
-    .advice = "Check that the host reaches a server's RPC port, and that "
-              "'praetor cluster status' lists it. If the servers were moved or "
-              "restored, repeat 'praetor cluster join' with a new token."};
+    .advice =
+        "Check that the host reaches a server's RPC port, and that "
+        "'praetor cluster status' lists it. If the servers have lost their "
+        "data, restore a backup. If they were moved or restored, "
+        "repeat 'praetor cluster join' with a new token."};
 
 struct identity_keeper_state : identity_keeper_parts {
   identity_keeper_state() = default;

@@ -35,9 +35,8 @@ status check_same_cluster(const model::host_identity& identity,
             (reply ? "" : ": " + reply.failure().text) +
             ".\nIf they replace lost servers, restore the backup there first."
             "\nTo start this host unchanged, run 'praetor cluster join' "
-            "without "
-            "a token.\nTo start over, stop the agent and move its data "
-            "directory to another place.");
+            "without a token.\nTo start over, stop the agent and move its "
+            "data directory to another place.");
   return {};
 }
 

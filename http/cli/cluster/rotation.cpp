@@ -128,10 +128,9 @@ void explain_new_ca(call& c, const client::client& api) {
     c.say("Programs that have the previous CA file keep working until " +
           expiry +
           ", or for 14 more CA rotations. Replace that file before then.");
-  c.say(
-      "If scheduled backups are enabled, the leader saves one now. Restoring "
-      "an "
-      "earlier one into new servers requires a new join on each client agent.");
+  c.say("If scheduled backups are enabled, the leader saves one now. "
+        "Restoring an earlier one into new servers requires a new join on "
+        "each client agent.");
 }
 
 void declare_rotation_timeout(call& c, span& timeout) {
