@@ -1,6 +1,7 @@
 #include "http/cloud/aws_account.hpp"
 
 #include "http/cloud/documents.hpp"
+#include "http/json/text_file.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
@@ -64,6 +65,8 @@ aws_credentials shared_file_credentials(const external_io& io) {
   auto file =
       io.read_file(first_nonempty({io.variable("AWS_SHARED_CREDENTIALS_FILE"),
                                    io.variable("HOME") + "/.aws/credentials"}));
+  if (file)
+    file = decode_text(*file);
   if (!file)
     return {};
   auto profile = first_nonempty({io.variable("AWS_PROFILE"), "default"});

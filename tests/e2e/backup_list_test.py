@@ -17,14 +17,16 @@ def rotation(binary):
     until("a new backup", lambda: not server.backups()[0]["NeedsJoin"])
     equal(server.backups()[-1], first | {"NeedsJoin": True})
     server.kill()
+    (server.data_dir / f"backups/consul-{2**62}.snap").touch()
     listed = run(binary, "snapshot", "list", server.data_dir / "backups").ok()
     contains(listed.out, "praetor cluster join")
+    contains(listed.err, "dated in the future")
 
 
 @test("an encrypted backup on another server is listed and restored by name")
 def other_server(binary, home):
     key = home / "key"
-    key.write_text(run(binary, "keygen").ok().out)
+    key.write_text(run(binary, "keygen").ok().out, "utf-8-sig", newline="\r\n")
     first = Host(binary, "s1", f"-snapshot-path={home}",
                  f"-snapshot-encryption-key-file={key}").start()
     second = first.add("s2", "server")
@@ -37,7 +39,7 @@ def other_server(binary, home):
         found for found in first.backups() if found["Servers"] == ["s2"]])[0]
     contains(run(binary, "snapshot", "inspect", backup["Location"]).err,
              "the backup is encrypted")
-    key.write_text(run(binary, "keygen").out + key.read_text())
+    key.write_text(run(binary, "keygen").out + key.read_text("utf-8-sig"))
     run(binary, "snapshot", "inspect", f"-encryption-key-file={key}",
         backup["Location"]).ok()
     first.admin("DELETE", "/v1/kv/?recurse").ok()

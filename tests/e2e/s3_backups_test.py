@@ -40,7 +40,8 @@ def check_credentials(binary, home):
         return run(binary, "snapshot", "list", URL, **variables)
 
     (home / "profile").write_text(f"[default]\naws_access_key_id={KEY_ID}\n"
-                                  f"aws_secret_access_key={SECRET}\n")
+                                  f"aws_secret_access_key={SECRET}\n",
+                                  "utf-8-sig")
     list_with(AWS_SHARED_CREDENTIALS_FILE=str(home / "profile")).ok()
     mock = http.server.HTTPServer(("127.0.0.1", 0), Metadata)
     threading.Thread(target=mock.serve_forever, daemon=True).start()

@@ -5,8 +5,10 @@
 #include "http/cli/text.hpp"
 #include "http/cloud/backup_list.hpp"
 #include "http/cloud/s3_bucket.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/base/strings.hpp"
 
+#include <ctime>
 #include <filesystem>
 
 namespace praetor::http::cli {
@@ -68,6 +70,18 @@ std::string backup_table(const boost::json::value& list) {
                    : "");
 }
 
+void warn_of_future_backups(call& c, const boost::json::value& list) {
+  constexpr std::time_t skew_seconds_max = 300;
+  const auto now = std::time(nullptr);
+  for (const auto& backup : items_of(member_of(list, "Backups")))
+    if (auto time = backup_time(text_of(backup, "Name"));
+        time && *time / std::nano::den > now + skew_seconds_max)
+      c.warn(backup_name(*time) +
+             " is dated in the future, so it may not be the newest: this "
+             "host's clock shows " +
+             format_time(now));
+}
+
 } // namespace
 
 int snapshot_list(call& c) {
@@ -81,6 +95,7 @@ int snapshot_list(call& c) {
     return c.refuse("Failed to list the backups", list);
   c.report(*list);
   c.say(backup_table(*list));
+  warn_of_future_backups(c, *list);
   auto errors = items_of(member_of(*list, "Errors"));
   for (const auto& failure : errors)
     c.warn(printable("failed to list the backups of server " +

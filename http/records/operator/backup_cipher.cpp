@@ -2,6 +2,7 @@
 
 #include "http/file.hpp"
 #include "http/json/base64.hpp"
+#include "http/json/text_file.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
 
@@ -69,7 +70,8 @@ result<backup_keys> read_backup_keys(const std::string& path) {
   backup_keys keys;
   if (path.empty())
     return keys;
-  auto text = read_file(path);
+  auto bytes = read_file(path);
+  auto text = bytes ? decode_text(*bytes) : bytes;
   if (!text)
     return bad_input("failed to read the encryption key: " +
                      text.failure().text);
