@@ -153,12 +153,13 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
     return;
   auto newest = state.readers->state.newest();
   auto view = view_of(state, found->second);
+  const bool is_stranger = is_unenrolled(state, found->second);
+  if (is_stranger)
+    state.unenrolled.insert(name);
   if (evict_if_revoked(self, *newest, found->second))
     view.state = storage::presence::gone;
-  else if (is_unenrolled(state, found->second)) {
-    state.unenrolled.insert(name);
+  else if (is_stranger)
     return;
-  }
   state.unlisted.erase(model::fold(name));
   for (auto& command : storage::to_show(newest->catalog, view))
     if (found->second.status == member_status::alive ||
@@ -407,8 +408,7 @@ void rejoin(member_reconciler_ptr self) {
     state.time->remind(self, std::chrono::seconds(2), at::renew::value);
     return;
   }
-  auto again = [=] {
-    auto& state = self->state;
+  auto again = [self, &state] {
     state.time->remind(self, state.wanted.retry_max, at::renew::value);
   };
   log::info("agent: Attempting re-join to previously known nodes: "
