@@ -54,7 +54,10 @@ std::string question_key(std::string_view query) {
 std::size_t sample_size(std::string_view query, transport via,
                         const settings& rules) {
   constexpr int usual_limit = 3; // a higher one may not fit into the packet
-  if (via != transport::udp || udp_reply_size_max(query) > plain_udp_size_max)
+  const bool may_have_edns =
+      query.size() >= header_size && u16_at(query, 10) > 0;
+  if (via != transport::udp ||
+      (may_have_edns && udp_reply_size_max(query) > plain_udp_size_max))
     return 0;
   return static_cast<std::size_t>(
       std::clamp(rules.udp_answer_limit, 1, usual_limit));

@@ -36,14 +36,19 @@ void node::parts::spawn_client() {
   made->has_acls = config.acl.enabled;
   made->agent_token = [this] { return agent_secret(*access.tokens->now()); };
   const auto acl = make_access_rules(config);
-  made->saved = std::make_shared<saved_answers>(saved_answer_settings{
+  saved_answer_settings saving{
       .outage = config.outage,
       .node_id = id,
       .datacenter = config.datacenter,
       .token_ttl = acl.ttl,
       .denies_when_down =
           config.acl.enabled && acl.while_down == down_policy::deny,
-      .record_bytes_max = record_bytes_limit(usable_memory()) / 2});
+      .record_bytes_max = record_bytes_limit(usable_memory()) / 2};
+  if (config.default_query_time > span{})
+    saving.wait_default = config.default_query_time;
+  if (config.max_query_time > span{})
+    saving.wait_max = config.max_query_time;
+  made->saved = std::make_shared<saved_answers>(std::move(saving));
   if (!config.dev_mode) {
     last_answers = std::make_shared<answer_file>(
         made->saved, make_own_disk(), config.data_dir, read_host_time);

@@ -117,13 +117,16 @@ bool reply_rests::expire(instant now) {
   return !kept_.empty();
 }
 
+bool is_partial(const remote_reply& reply) {
+  return std::ranges::count(reply.headers, std::string_view(rest_header),
+                            &http::header::name) > 0;
+}
+
 void complete_reply(caf::scheduled_actor* self, const rpc_server_actor& from,
                     const remote_request& request, const remote_reply& given,
                     std::function<void(const remote_reply&)> done) {
   // Most replies are whole, and are not copied.
-  bool is_part = std::any_of(given.headers.begin(), given.headers.end(),
-                             [](auto& one) { return one.name == rest_header; });
-  if (!is_part)
+  if (!is_partial(given))
     return done(given);
   auto job = std::make_shared<fetch>(
       fetch{from, given, std::move(done), claimed_client(request)});

@@ -54,6 +54,8 @@ private:
   std::map<std::uint64_t, rest> kept_;
 };
 
+bool is_partial(const remote_reply& reply);
+
 /// Fetches what is missing of the reply from the server that gave it, and calls
 /// `done` with all of it. The parts are charged to the request's client.
 void complete_reply(caf::scheduled_actor* self, const rpc_server_actor& from,

@@ -31,31 +31,42 @@ public:
 
   /// Takes both handlers: without one for failures, an error ends this actor.
   void then(on_reply done, on_failure failed) const {
-    caf::behavior::impl_ptr both(
-        new handlers(std::move(done), std::move(failed)), false);
-    self_->add_multiplexed_response_handler(id_,
-                                            caf::behavior(std::move(both)));
+    await<const Reply&...>(std::move(done), std::move(failed));
+  }
+
+  /// As `then`, for a handler that moves from the reply.
+  void then_take(std::function<void(Reply&...)> done, on_failure failed) const {
+    await<Reply&...>(std::move(done), std::move(failed));
   }
 
 private:
+  template <class... Parameters>
   class handlers final : public caf::detail::behavior_impl {
   public:
-    handlers(on_reply&& done, on_failure&& failed)
+    handlers(std::function<void(Parameters...)>&& done, on_failure&& failed)
         : done_(std::move(done)), failed_(std::move(failed)) {}
 
     using behavior_impl::invoke;
     caf::match_case::result invoke(caf::detail::invoke_result_visitor& visitor,
                                    caf::type_erased_tuple& values) override {
-      auto how = handler_of<const Reply&...>::call(done_, visitor, values);
+      auto how = handler_of<Parameters...>::call(done_, visitor, values);
       return how != caf::match_case::no_match
                  ? how
                  : handler_of<caf::error&>::call(failed_, visitor, values);
     }
 
   private:
-    on_reply done_;
+    std::function<void(Parameters...)> done_;
     on_failure failed_;
   };
+
+  template <class... Parameters>
+  void await(auto&& done, on_failure&& failed) const {
+    caf::behavior::impl_ptr both(
+        new handlers<Parameters...>(std::move(done), std::move(failed)), false);
+    self_->add_multiplexed_response_handler(id_,
+                                            caf::behavior(std::move(both)));
+  }
 
   caf::scheduled_actor* self_;
   caf::message_id id_;

@@ -19,22 +19,43 @@ bool is_answer_status(int status) {
   return status == 200 || status == 403 || status == 404;
 }
 
-bool has_same_shape(const remote_reply& saved, const remote_reply& reply) {
+bool is_same_reply(const remote_reply& saved, const remote_reply& reply) {
   return saved.status == reply.status && saved.records == reply.records &&
-         saved.source.index == reply.source.index &&
-         saved.body.size() == reply.body.size();
+         saved.source.index == reply.source.index && saved.body == reply.body;
+}
+
+saved_reply lasting_part(const remote_reply& reply) {
+  remote_reply lasting{.status = reply.status,
+                       .content_type = reply.content_type,
+                       .body = reply.body,
+                       .is_read = reply.is_read,
+                       .source = reply.source,
+                       .records = reply.records};
+  std::ranges::copy_if(reply.headers, std::back_inserter(lasting.headers),
+                       is_lasting_header);
+  return std::make_shared<const remote_reply>(std::move(lasting));
+}
+
+// Any token works without ACLs and on some routes, so those have one share.
+bool may_be_invented(const saved_request& request,
+                     const answer_origin& origin) {
+  return !request.is_dns && !request.token.empty() &&
+         (!origin.grant || origin.grant->rights <= token_grant::no_acls);
 }
 
 // Each kind of response has its own share, so that a scan of keys or a flood of
 // unknown names does not displace the same client's services.
-client_id share_of(const saved_request& request, const remote_reply& reply) {
+client_id share_of(const saved_request& request, const remote_reply& reply,
+                   const answer_origin& origin) {
   const bool is_negative =
       request.is_dns
           ? dns::answer_count(reply.body) == 0
           : reply.status != 200 || (!reply.records && reply.body.size() <= 5);
   const unsigned kind = (is_negative ? 1U : 0U) | (request.is_dns ? 2U : 0U) |
                         (request.has_key_values ? 4U : 0U);
-  return client_id{static_cast<std::uint64_t>(request.client) ^ (kind << 8U)};
+  const auto client =
+      may_be_invented(request, origin) ? client_id{} : request.client;
+  return client_id{static_cast<std::uint64_t>(client) ^ (kind << 8U)};
 }
 
 // Ignores the ID and the order of the records, which are not worth a write.
@@ -91,7 +112,7 @@ void saved_answers::apply_grant(token_record& token, const token_grant& grant,
 void saved_answers::note_grant(const std::string& token,
                                const token_grant& grant, instant now) {
   const std::lock_guard lock(mutex_);
-  if (auto* known = tokens_.find(digest_of(token)))
+  if (auto* known = tokens_.peek(digest_of(token)))
     apply_grant(*known, grant, now);
 }
 
@@ -113,13 +134,9 @@ void saved_answers::put(const saved_request& request, const remote_reply& reply,
       is_answer_status(reply.status) &&
       (reply.status != 403 || !is_token_not_found(reply.body));
   if (!token && is_answer) {
-    // Any token works without ACLs and on some routes, so those have one share.
-    const bool is_verified =
-        request.is_dns ||
-        (origin.grant && origin.grant->rights > token_grant::no_acls);
     tokens_.trim(known_tokens_max - 1);
     token = &tokens_.put(
-        digest, client_id{is_verified || request.token.empty() ? 1U : 0U}, 1,
+        digest, client_id{may_be_invented(request, origin) ? 0U : 1U}, 1,
         {.generation = ++generations_, .is_anonymous = request.token.empty()});
   }
   if (token && origin.grant)
@@ -137,12 +154,14 @@ void saved_answers::put(const saved_request& request, const remote_reply& reply,
     return;
   }
   state_index_ = std::max(state_index_, origin.state_index);
-  auto* saved = entries_.find(key);
+  auto* saved = entries_.peek(key);
+  // Reordering touches much memory, and is needless while an entry is recent.
+  if (saved && stores_ - saved->used_at > entries_.size() / 16)
+    entries_.find(key)->used_at = stores_;
   if (saved && origin.state_index > 0 &&
       origin.state_index < saved->state_index)
     return; // a later response has overtaken it
-  saved =
-      update(key, saved, request, reply, token->generation, origin.is_weighted);
+  saved = update(key, saved, request, reply, token->generation, origin);
   if (!saved)
     return;
   saved->state_index = origin.state_index;
@@ -158,73 +177,73 @@ void saved_answers::put(const saved_request& request, const remote_reply& reply,
 saved_answers::entry*
 saved_answers::update(const std::string& key, entry* saved,
                       const saved_request& request, const remote_reply& reply,
-                      std::uint64_t generation, bool is_weighted) {
-  const bool is_in_file =
-      settings_.outage.serve_stale &&
-      (!request.has_key_values || settings_.outage.save_key_values);
+                      std::uint64_t generation, const answer_origin& origin) {
   if (saved && saved->generation == generation &&
-      has_same_shape(saved->reply, reply)) {
-    auto& body = saved->reply.body;
-    const bool is_same =
-        request.is_dns ? packet_checksum(body) == packet_checksum(reply.body)
-                       : body == reply.body;
-    if (is_in_file)
-      mark(is_same ? unsaved_change::age : unsaved_change::content);
-    if (request.is_dns || !is_same)
-      body = reply.body;
+      (request.is_dns ? saved->packet.size() == reply.body.size()
+                      : is_same_reply(*saved->reply, reply))) {
+    note_change(*saved, unsaved_change::age);
+    if (!request.is_dns)
+      return saved;
+    if (unsaved_ != unsaved_change::content &&
+        packet_checksum(saved->packet) != packet_checksum(reply.body))
+      note_change(*saved, unsaved_change::content);
+    saved->packet = reply.body;
     return saved;
   }
-  if (is_in_file)
-    mark(unsaved_change::content);
   if (reply.body.size() > settings_.bytes_max / 2) {
     erase(key);
     return nullptr;
   }
-  entry updated{.reply = {.status = reply.status,
-                          .content_type = reply.content_type,
-                          .body = reply.body,
-                          .is_read = reply.is_read,
-                          .source = reply.source,
-                          .records = reply.records},
+  entry updated{.reply = request.is_dns ? lasting_part({.status = 200})
+                                        : lasting_part(reply),
                 .generation = generation,
-                .client = share_of(request, reply),
+                .packet = request.is_dns ? reply.body : "",
+                .client = share_of(request, reply, origin),
                 .has_key_values = request.has_key_values};
-  std::ranges::copy_if(reply.headers, std::back_inserter(updated.reply.headers),
-                       is_lasting_header);
-  if (saved)
+  updated.is_in_file = may_write(updated);
+  note_change(updated, unsaved_change::content);
+  if (saved) {
+    note_change(*saved, unsaved_change::content);
     updated.first_addresses = std::move(saved->first_addresses);
-  updated.first_addresses.reserve(is_weighted ? dns_weight_samples_max : 0);
+  }
+  updated.first_addresses.reserve(origin.is_weighted ? dns_weight_samples_max
+                                                     : 0);
   store(key, std::move(updated));
   return entries_.find(key);
 }
 
+void saved_answers::note_change(const entry& saved, unsaved_change change) {
+  if (saved.is_in_file)
+    unsaved_ = std::max(unsaved_, change);
+}
+
 void saved_answers::store(const std::string& key, entry updated) {
-  constexpr std::size_t index_bytes = 256;
-  constexpr std::size_t leaf_bytes = 128;
-  const auto& records = updated.reply.records;
+  constexpr std::size_t index_bytes = 192;
+  const auto records = updated.reply->records;
   const auto weight = records ? records->weight : 0;
-  updated.bytes = sizeof updated + index_bytes + key.size() +
-                  updated.reply.body.size() +
-                  (records ? records->size() * leaf_bytes : 0) +
-                  (updated.first_addresses.capacity() * sizeof(ip_address));
-  for (const auto& header : updated.reply.headers)
-    updated.bytes += sizeof header + header.name.size() + header.value.size();
   if (weight > settings_.record_bytes_max / 4 * 3) {
     erase(key);
     return;
   }
-  auto* previous = entries_.find(key);
-  records_.replace(previous ? previous->reply.records : nullptr, records);
-  bytes_ += updated.bytes - (previous ? previous->bytes : 0);
-  const auto client = updated.client;
-  if (previous && previous->client != client)
+  updated.bytes = sizeof updated + index_bytes + key.size() +
+                  updated.packet.size() +
+                  (updated.first_addresses.capacity() * sizeof(ip_address));
+  updated.reply = replies_.acquire(updated.reply);
+  updated.used_at = ++stores_;
+  auto* previous = entries_.peek(key);
+  records_.replace(previous ? previous->reply->records : nullptr, records);
+  if (previous) {
+    bytes_ -= previous->bytes;
+    replies_.release(previous->reply);
     entries_.erase(key);
-  else if (previous) // an assignment could retain the capacity
-    std::string().swap(previous->reply.body);
-  const auto cost = std::max(updated.bytes, weight * settings_.bytes_max /
-                                                settings_.record_bytes_max);
+  }
+  bytes_ += updated.bytes;
+  const auto client = updated.client;
+  const auto cost =
+      std::max(updated.bytes + memory_of(*updated.reply),
+               weight * settings_.bytes_max / settings_.record_bytes_max);
   entries_.put(key, client, cost, std::move(updated));
-  while (bytes_ > settings_.bytes_max ||
+  while (bytes_ + replies_.bytes() > settings_.bytes_max ||
          records_.weight() > settings_.record_bytes_max) {
     // Otherwise the many small shares of expired tokens would stay forever.
     const bool has_large_share = entries_.largest_share() > entries_.cost() / 4;
@@ -233,12 +252,12 @@ void saved_answers::store(const std::string& key, entry updated) {
 }
 
 void saved_answers::erase(const std::string& key) {
-  const auto* saved = entries_.find(key);
+  const auto* saved = entries_.peek(key);
   if (!saved)
     return;
-  if (!saved->has_key_values || settings_.outage.save_key_values)
-    mark(unsaved_change::content);
-  records_.replace(saved->reply.records, nullptr);
+  note_change(*saved, unsaved_change::content);
+  records_.replace(saved->reply->records, nullptr);
+  replies_.release(saved->reply);
   bytes_ -= saved->bytes;
   entries_.erase(key);
 }
@@ -254,12 +273,13 @@ saved_answers::entry* saved_answers::find_entry(const saved_request& request,
   if (token && saved && saved->generation != token->generation &&
       request.resolves_token) {
     saved->generation = token->generation;
-    saved->reply.status = 403;
-    saved->reply.body =
-        token->rights == token_grant::revoked
-            ? token_not_found().text
-            : permission_denied("the token has changed, and no server responds")
-                  .text;
+    auto cause = token->rights == token_grant::revoked
+                     ? token_not_found()
+                     : permission_denied(
+                           "the token has changed, and no server responds");
+    replies_.release(saved->reply);
+    saved->reply = replies_.acquire(lasting_part(
+        {.status = 403, .body = cause.text, .records = saved->reply->records}));
   }
   if (!token || !saved || saved->generation != token->generation ||
       now >= token->valid_until || now - saved->confirmed_at > request.max_age)
@@ -277,7 +297,7 @@ std::optional<modify_index>
 saved_answers::index_of(const saved_request& request, instant now) {
   const std::lock_guard lock(mutex_);
   const auto* saved = find_entry(request, now);
-  return saved ? std::optional(saved->reply.source.index) : std::nullopt;
+  return saved ? std::optional(saved->reply->source.index) : std::nullopt;
 }
 
 std::optional<remote_reply> saved_answers::find(const saved_request& request,
@@ -286,7 +306,7 @@ std::optional<remote_reply> saved_answers::find(const saved_request& request,
   const auto* saved = find_entry(request, now);
   if (!saved)
     return std::nullopt;
-  auto reply = saved->reply;
+  auto reply = *saved->reply;
   const auto& token = *tokens_.find(digest_of(request.token));
   reply.saved = {.has_acls = token.rights != token_grant::no_acls};
   if (token.valid_until != instant::max())
@@ -305,10 +325,10 @@ std::string saved_answers::replay(const saved_request& request,
   if (!saved)
     return {};
   auto packet = dns::replay(question.packet, question.via, question.rules,
-                            saved->reply.body, chance);
+                            saved->packet, chance);
   auto& samples = saved->first_addresses;
   if (!samples.empty() && saved->replays == 0)
-    std::erase_if(samples, [present = dns::addresses_in(saved->reply.body)](
+    std::erase_if(samples, [present = dns::addresses_in(saved->packet)](
                                const ip_address& sample) {
       return std::ranges::find(present, sample) == present.end();
     });
@@ -362,7 +382,7 @@ void saved_answers::mark(unsaved_change change) {
 
 std::size_t saved_answers::bytes() const {
   const std::lock_guard lock(mutex_);
-  return bytes_ + records_.weight();
+  return bytes_ + replies_.bytes() + records_.weight();
 }
 
 } // namespace praetor::actors

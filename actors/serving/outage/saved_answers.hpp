@@ -3,6 +3,7 @@
 // The servers' last response to each read of a client agent's host, by token.
 // It does no I/O, and any thread may use it.
 
+#include "actors/serving/outage/reply_pool.hpp"
 #include "actors/serving/outage/saved_request.hpp"
 #include "actors/serving/outage/token_grant.hpp"
 #include "protocol/agent/cluster_history.hpp"
@@ -27,6 +28,9 @@ struct saved_answer_settings {
   /// With ACLs, the age beyond which `acl.down_policy` applies.
   span token_ttl = std::chrono::seconds(30);
   bool denies_when_down = false;
+  /// For blocking queries, when no server can apply its own settings.
+  span wait_default = std::chrono::minutes(5);
+  span wait_max = std::chrono::minutes(10);
   std::size_t bytes_max = std::size_t{16} << 20;
   /// For the records of views, which are shared with them.
   std::size_t record_bytes_max = std::size_t{128} << 20;
@@ -95,17 +99,21 @@ private:
     bool is_anonymous = false;
   };
   struct entry {
-    remote_reply reply;
+    saved_reply reply;
     std::uint64_t generation = 0; // of its token
     modify_index state_index = 0;
     instant confirmed_at;
+    std::uint64_t used_at = 0; // a value of `stores_`
+    std::size_t replays = 0;
+    /// The body for DNS, which is not pooled because each one is shuffled.
+    std::string packet = {};
     client_id client{};
     bool has_key_values = false;
-    std::size_t bytes = 0;
+    bool is_in_file = false;
+    std::size_t bytes = 0; // without the reply
     /// Address records have no weights, so replays take turns with the
     /// addresses that the servers have put first.
     std::vector<ip_address> first_addresses = {};
-    std::size_t replays = 0;
   };
   /// Begins the key of each entry. It is short enough not to be allocated.
   static constexpr std::size_t digest_bytes = 15;
@@ -117,11 +125,12 @@ private:
   /// Returns null if the response does not fit.
   entry* update(const std::string& key, entry* saved,
                 const saved_request& request, const remote_reply& reply,
-                std::uint64_t generation, bool is_weighted);
+                std::uint64_t generation, const answer_origin& origin);
   entry* find_entry(const saved_request& request, instant now);
   void store(const std::string& key, entry updated);
   void erase(const std::string& key);
   bool may_write(const entry& saved) const;
+  void note_change(const entry& saved, unsaved_change change);
   bool decode_entries(byte_reader& input, instant encoded_at);
 
   const saved_answer_settings settings_;
@@ -129,10 +138,12 @@ private:
   std::unordered_map<std::string, std::string> digests_; // by token secret
   fair_cache<std::string, token_record> tokens_;         // by digest
   fair_cache<std::string, entry> entries_;
+  reply_pool replies_;
   storage::record_pool records_;
   std::string key_buffer_;
   std::size_t bytes_ = 0;
   std::uint64_t generations_ = 0;
+  std::uint64_t stores_ = 0;
   modify_index state_index_ = 0;
   agent::cluster_history history_;
   unsaved_change unsaved_ = unsaved_change::none;

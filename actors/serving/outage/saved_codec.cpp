@@ -19,9 +19,13 @@ void write_saved_reply(byte_writer& output, const remote_reply& reply) {
   output.boolean(reply.is_read);
   output.varint(reply.source.index);
   output.boolean(reply.source.tells_consistency);
+  output.bytes(reply.records ? storage::make_patch(
+                                   nullptr, storage::as_list(*reply.records))
+                             : "");
 }
 
-remote_reply read_saved_reply(byte_reader& input) {
+// Returns null if the records are malformed.
+saved_reply read_saved_reply(byte_reader& input, storage::record_pool& pool) {
   remote_reply reply;
   reply.status =
       static_cast<int>(std::clamp<std::uint64_t>(input.varint(), 200, 500));
@@ -32,7 +36,13 @@ remote_reply read_saved_reply(byte_reader& input) {
   reply.is_read = input.boolean();
   reply.source.index = input.varint();
   reply.source.tells_consistency = input.boolean();
-  return reply;
+  if (auto patch = input.view(); !patch.empty()) {
+    auto records = pool.apply(nullptr, patch);
+    if (!records)
+      return nullptr;
+    reply.records = *std::move(records);
+  }
+  return std::make_shared<const remote_reply>(std::move(reply));
 }
 
 span read_saved_span(byte_reader& input) {
@@ -49,21 +59,21 @@ bool saved_answers::may_write(const entry& saved) const {
   if (saved.has_key_values)
     return allowed.save_key_values;
   return allowed.save_private_keys ||
-         saved.reply.body.find(pem_key_label) == std::string::npos;
+         saved.reply->body.find(pem_key_label) == std::string::npos;
 }
 
 void saved_answers::encode(std::string& bytes, instant now) {
   byte_writer output(bytes);
-  std::map<const model::record_set*, std::size_t> list_numbers{{nullptr, 0}};
-  std::vector<model::record_set_ptr> lists;
+  std::unordered_map<const remote_reply*, std::size_t> numbers;
+  std::vector<saved_reply> replies;
   std::unique_lock lock(mutex_);
   unsaved_ = unsaved_change::none;
   write_history(output, history_);
   output.varint(state_index_);
   entries_.each([&](const std::string& key, const entry& saved) {
-    const auto* token = tokens_.find(key.substr(0, digest_bytes));
+    const auto* token = tokens_.peek(key.substr(0, digest_bytes));
     if (!token || token->generation != saved.generation ||
-        now >= token->valid_until || !may_write(saved))
+        now >= token->valid_until || !saved.is_in_file)
       return;
     output.bytes(key);
     output.boolean(token->is_anonymous);
@@ -74,17 +84,16 @@ void saved_answers::encode(std::string& bytes, instant now) {
     output.svarint((now - saved.confirmed_at).count());
     output.u64(static_cast<std::uint64_t>(saved.client));
     output.boolean(saved.has_key_values);
-    write_saved_reply(output, saved.reply);
-    auto [list, is_new] =
-        list_numbers.emplace(saved.reply.records.get(), lists.size() + 1);
+    output.bytes(saved.packet);
+    auto [number, is_new] = numbers.emplace(saved.reply.get(), replies.size());
     if (is_new)
-      lists.push_back(saved.reply.records);
-    output.varint(list->second);
+      replies.push_back(saved.reply);
+    output.varint(number->second);
   });
   lock.unlock();
   output.bytes("");
-  for (const auto& list : lists)
-    output.bytes(storage::make_patch(nullptr, storage::as_list(*list)));
+  for (const auto& reply : replies)
+    write_saved_reply(output, *reply);
 }
 
 bool saved_answers::decode_entries(byte_reader& input, instant encoded_at) {
@@ -102,26 +111,23 @@ bool saved_answers::decode_entries(byte_reader& input, instant encoded_at) {
                 .confirmed_at = encoded_at - read_saved_span(input),
                 .client = client_id{input.u64()},
                 .has_key_values = input.boolean()};
-    saved.reply = read_saved_reply(input);
+    saved.packet = input.bytes();
     decoded.emplace_back(key, std::move(saved), input.varint());
   }
-  std::vector<std::string_view> lists;
-  while (!input.at_end())
-    lists.push_back(input.view());
-  for (auto& [key, saved, list] : decoded) {
-    if (list > lists.size())
+  // Each is stored before the next is decoded, so that they share their
+  // records.
+  std::vector<saved_reply> replies;
+  for (auto& [key, saved, number] : decoded) {
+    if (number == replies.size())
+      replies.push_back(read_saved_reply(input, records_));
+    if (number >= replies.size() || !replies[number])
       return false;
-    if (!may_write(saved)) { // a setting was turned off
+    saved.reply = replies[number];
+    saved.is_in_file = may_write(saved);
+    if (saved.is_in_file)
+      store(key, std::move(saved));
+    else // a setting was turned off
       mark(unsaved_change::content);
-      continue;
-    }
-    if (list > 0) {
-      auto records = records_.apply(nullptr, lists[list - 1]);
-      if (!records)
-        return false;
-      saved.reply.records = *std::move(records);
-    }
-    store(key, std::move(saved));
   }
   return !input.failed();
 }

@@ -10,9 +10,6 @@
 namespace praetor::actors {
 namespace {
 
-constexpr span saved_wait_default = std::chrono::minutes(5);
-constexpr span saved_wait_max = std::chrono::minutes(10);
-
 // Returns false for a parameter that selects data.
 bool read_saved_option(std::string_view name, const std::string& value,
                        saved_request& saved) {
@@ -26,7 +23,7 @@ bool read_saved_option(std::string_view name, const std::string& value,
     saved.index = index ? *index : 0;
   } else if (name == "wait") {
     if (auto wait = parse_duration(value); wait && *wait > span{})
-      saved.wait = std::min(*wait, saved_wait_max);
+      saved.wait = *wait;
   } else {
     return name == "consistent" || name == "leader" || name == "cached" ||
            name == "token" || name == "client";
@@ -51,12 +48,13 @@ std::optional<saved_request> saved_request_of(const remote_request& request,
   const std::string_view target = request.target;
   const auto mark = target.find('?');
   saved_request saved{
-      .key = std::string(target.substr(0, mark)),
+      .key = {},
       .token = std::string(forwarded_header(request, "X-Consul-Token")),
       .client = claimed_client(request),
       .has_key_values = policy.body == http::body_class::value,
-      .resolves_token = policy.has(http::trait::needs_acls),
-      .wait = saved_wait_default};
+      .resolves_token = policy.has(http::trait::needs_acls)};
+  saved.key.reserve(target.size() + 8);
+  saved.key = target.substr(0, mark);
   http::query_pairs parameters;
   if (mark != std::string_view::npos)
     http::parse_query(target.substr(mark + 1), parameters);

@@ -18,7 +18,7 @@ struct saved_request {
   /// The oldest response that it accepts; negative: none.
   span max_age = span::min();
   modify_index index = 0; // of a blocking query
-  span wait{};
+  span wait{};            // 0: the default
 
   bool accepts_saved() const { return max_age >= span{}; }
 };

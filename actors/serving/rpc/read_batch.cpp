@@ -20,12 +20,14 @@ bool can_share_response(const remote_request& request) {
   return is_read(request) && policy_of(request).has(http::trait::shared);
 }
 
-void read_batch::add(remote_request request, caf::response_promise client) {
+void read_batch::add(remote_request&& request, caf::response_promise client) {
+  const auto hash = std::hash<std::string>()(request.target);
   auto same = std::ranges::find_if(groups_, [&](const group& waiting) {
-    return without_ticket(waiting.request) == without_ticket(request);
+    return waiting.target_hash == hash &&
+           without_ticket(waiting.request) == without_ticket(request);
   });
   if (same == groups_.end())
-    same = groups_.insert(same, {std::move(request), {}});
+    same = groups_.insert(same, {std::move(request), {}, hash});
   same->clients.push_back(std::move(client));
 }
 

@@ -23,12 +23,13 @@ public:
   struct group {
     remote_request request;
     std::vector<caf::response_promise> clients;
+    std::size_t target_hash = 0;
   };
 
   bool empty() const { return groups_.empty(); }
   /// The batch is searched linearly, so it has to stay short.
   bool is_full() const { return groups_.size() >= groups_max; }
-  void add(remote_request request, caf::response_promise client);
+  void add(remote_request&& request, caf::response_promise client);
   std::vector<group> take() { return std::exchange(groups_, {}); }
 
 private:

@@ -130,7 +130,7 @@ struct pending_call : read_batch::group {
 };
 
 void deliver_to_clients(server_client_ptr self, pending_call& rpc,
-                        remote_reply reply) {
+                        remote_reply&& reply) {
   self->state.asked.erase(rpc.request.ticket);
   if (self->state.has_acls)
     self->state.rate.observe(rpc.request, reply.status);
@@ -145,7 +145,7 @@ void deliver_to_clients(server_client_ptr self, pending_call& rpc,
 }
 
 void finish_call(server_client_ptr self, const job_ptr& job, pending_call& rpc,
-                 remote_reply reply) {
+                 remote_reply&& reply) {
   auto state_index = take_state_index(reply);
   if (!accept_state_index(self, min_index_of(rpc.request).value_or(0),
                           state_index))
@@ -171,8 +171,11 @@ job_ptr make_call_job(server_client_ptr self, pending_call& rpc) {
     return job;
   job->saved = &*rpc.saved;
   job->fails_early = true;
-  if (rpc.saved->index > 0)
-    job->wait_until = self->state.time->now() + rpc.saved->wait;
+  if (const auto& limits = answers->settings(); rpc.saved->index > 0)
+    job->wait_until = self->state.time->now() +
+                      std::min(rpc.saved->wait > span{} ? rpc.saved->wait
+                                                        : limits.wait_default,
+                               limits.wait_max);
   job->replay = [self, &rpc] {
     auto reply = self->state.saved->find(*rpc.saved, self->state.time->now());
     if (reply)
@@ -205,14 +208,17 @@ void send_call(server_client_ptr self, read_batch::group group) {
         self->state.asked[request.ticket] = receiver;
         ask_first_server<remote_reply>(
             self, job, &server::rpc_server,
-            [=](const remote_reply& reply) {
+            [=](remote_reply& reply) {
               // The server has not executed the request: it is stopping or
               // behind, or the request was withdrawn.
               if (reply.failure.code == errc::no_leader)
                 return hold_refused(self, job, reply.failure);
+              if (!is_partial(reply))
+                return finish_call(self, job, *rpc, std::move(reply));
               complete_reply(self, receiver, rpc->request, reply,
                              [=](const remote_reply& whole) {
-                               finish_call(self, job, *rpc, whole);
+                               finish_call(self, job, *rpc,
+                                           remote_reply(whole));
                              });
             },
             at::call::value, request);

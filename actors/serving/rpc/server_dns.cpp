@@ -6,9 +6,13 @@ namespace praetor::actors {
 namespace {
 
 struct pending_question {
+  pending_question(remote_question&& query,
+                   caf::typed_response_promise<remote_packet> response)
+      : question(std::move(query)), promise(std::move(response)) {}
+
   remote_question question;
   caf::typed_response_promise<remote_packet> promise;
-  std::optional<saved_request> saved = {};
+  std::optional<saved_request> saved;
 };
 
 void send_question(server_client_ptr self,
@@ -16,7 +20,7 @@ void send_question(server_client_ptr self,
                    pending_question& query) {
   auto min_index = self->state.floor.index();
   set_min_index(query.question, min_index);
-  auto done = [=, &query](remote_packet reply) {
+  auto done = [=, &query](remote_packet& reply) {
     const auto now = self->state.time->now();
     const bool was_refused = is_refused(reply);
     const auto state_index = take_state_index(reply);
@@ -41,10 +45,9 @@ void send_question(server_client_ptr self,
 } // namespace
 
 caf::typed_response_promise<remote_packet>
-forward_question(server_client_ptr self, remote_question question) {
+forward_question(server_client_ptr self, remote_question&& question) {
   auto promise = self->make_response_promise<remote_packet>();
-  auto owner = std::make_shared<pending_question>(
-      pending_question{std::move(question), promise});
+  auto owner = std::make_shared<pending_question>(std::move(question), promise);
   auto& query = *owner;
   auto job = std::make_shared<server_client_state::job>();
   if (self->state.saved)

@@ -37,8 +37,8 @@ void ask_first_server(server_client_ptr self,
   auto id = first.id;
   auto serial = track_attempt(self, job);
   request(self, first.*which, what...)
-      .then(
-          [=, done = std::move(done)](const Reply& reply) mutable {
+      .then_take(
+          [=, done = std::move(done)](Reply& reply) mutable {
             if (!settle_attempt(self->state, serial))
               return;
             if (lacks_leader(reply)) {
@@ -54,6 +54,6 @@ void ask_first_server(server_client_ptr self,
 }
 
 caf::typed_response_promise<remote_packet>
-forward_question(server_client_ptr self, remote_question question);
+forward_question(server_client_ptr self, remote_question&& question);
 
 } // namespace praetor::actors

@@ -34,6 +34,12 @@ public:
   }
   bool contains(const Key& key) const { return entries_.contains(key); }
 
+  /// Leaves the eviction order as it is. Returns null if there is no entry.
+  Value* peek(const Key& key) {
+    auto found = entries_.find(key);
+    return found == entries_.end() ? nullptr : &found->second.value;
+  }
+
   /// Marks the entry as used. Returns null if there is none.
   Value* find(const Key& key) {
     auto found = entries_.find(key);

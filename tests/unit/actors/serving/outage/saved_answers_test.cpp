@@ -128,6 +128,34 @@ TEST_CASE_FIXTURE(host,
   CHECK(find(web) == "instances");
 }
 
+TEST_CASE_FIXTURE(host, "invented tokens displace only each other") {
+  grant = {token_grant::no_acls};
+  token.clear();
+  put(web, "instances");
+  for (int i = 0; i < 2000; ++i) {
+    token = std::to_string(i);
+    put(web, token + std::string(1000, 'x'));
+  }
+  token.clear();
+  CHECK(find(web) == "instances");
+}
+
+TEST_CASE_FIXTURE(host, "tokens share a response, but not its updates") {
+  const std::string large(settings.bytes_max / 4, 'x');
+  for (int i = 0; i < 100; ++i) {
+    token = std::to_string(i);
+    put(web, large);
+  }
+  put(web, "newer", 2);
+  CHECK(save().size() < 2 * large.size());
+  start();
+  CHECK(find(web) == "newer");
+  token = "0";
+  CHECK((find(web) == large));
+  answers->clear();
+  CHECK(answers->bytes() == 0);
+}
+
 TEST_CASE_FIXTURE(host, "secrets reach the file only while settings allow it") {
   settings.outage = {.save_key_values = true, .save_private_keys = true};
   start();
