@@ -16,7 +16,7 @@ namespace {
 const std::string everything = "*";
 
 // Stands for the version of a resource in a rejected response, which the client
-// may or may not have applied.
+// may or may not have applied, and of one that must be sent again.
 const std::string unknown_version = "?";
 
 // Of these a client may want all without naming them, and in "state of the
@@ -53,9 +53,9 @@ void conversation::take(const request& given) {
     if (std::exchange(into.awaits_answer, false))
       given.refusal ? take_rejection(into, *what)
                     : take_acceptance(into, *what);
-  } else if (!given.nonce.empty() && spoken_ == dialect::world) {
-    return; // it has not seen our latest response yet
   }
+  // The names count even with a stale nonce, which may be from an earlier
+  // stream. No response follows until the latest one is acknowledged.
   if (spoken_ == dialect::delta)
     take_delta(into, *what, given);
   else
@@ -118,8 +118,7 @@ void conversation::forget_outdated() {
     if (outdated > 0 && is_settled(what))
       at(what).refusal.clear();
   }
-  if (index_bytes(leaving_) > 0 && is_settled(kind::listener) &&
-      is_settled(kind::route))
+  if (index_bytes(leaving_) > 0 && are_references_current())
     leaving_ = {};
 }
 
@@ -148,6 +147,9 @@ void conversation::take_world(interest& into, kind what, const request& given) {
   bool names_none = given.names.empty() && (!into.is_asked || into.wants_all);
   into.wants_all =
       is_whole(what) && (names_none || given.names.count(everything));
+  for (const auto& name : given.names)
+    if (!into.names.contains(name))
+      into.has.erase(name); // even if the wildcard has delivered it
   into.names = given.names;
   if (!into.wants_all)
     std::erase_if(into.has,
@@ -167,17 +169,19 @@ void conversation::take_delta(interest& into, kind what, const request& given) {
       continue;
     }
     into.names.insert(name);
-    // Whoever asks again has lost it.
-    if (!given.known.count(name)) {
-      into.has.erase(name);
-      into.owed.insert(name);
-    }
+    // A known version does not prove that nothing waits for the resource: a
+    // cluster may still be warming from the previous stream.
+    into.has.erase(name);
+    into.owed.insert(name);
   }
   for (auto& name : given.dropped) {
     if (name == everything)
       into.wants_all = false;
-    into.names.erase(name);
-    into.owed.erase(name);
+    // The client cannot know whether the wildcard still covers the name.
+    if (into.names.erase(name) > 0 && into.wants_all)
+      into.owed.insert(name);
+    else
+      into.owed.erase(name);
     into.has.erase(name);
     into.accepted.erase(name);
   }
@@ -238,6 +242,11 @@ std::optional<response> conversation::compare(kind what) const {
   for (auto& [name, version] : it.has)
     if (can_remove && !all.count(name))
       out.removed.insert(name);
+  // After a reconnect, old listeners may use clusters that were never offered
+  // on this stream.
+  if (what == kind::cluster && !sends_all(what) && !out.removed.empty() &&
+      !are_references_current())
+    out.removed.clear();
   for (auto& name : it.owed)
     if (!all.count(name))
       out.removed.insert(name);
@@ -257,11 +266,39 @@ bool conversation::is_settled(kind what) const {
   return !it.is_asked || (!it.awaits_answer && !compare(what));
 }
 
+bool conversation::are_references_current() const {
+  return is_settled(kind::listener) && is_settled(kind::route);
+}
+
 bool conversation::may_send(kind what) const {
   if (!at(what).is_asked || at(what).awaits_answer)
     return false;
-  return !refers_to_others(what) || (!at(kind::cluster).awaits_answer &&
-                                     !at(kind::endpoints).awaits_answer);
+  // Endpoints that merely change must not hold back a new intention.
+  const auto& endpoints = at(kind::endpoints);
+  return !refers_to_others(what) ||
+         (!at(kind::cluster).awaits_answer &&
+          !(endpoints.awaits_answer && endpoints.ends_warming));
+}
+
+// A new or changed cluster or listener stays inactive until it has the
+// resources that it names, but Envoy does not repeat a subscription that it
+// already has (xDS protocol, "Resource warming"). A search in the encoded
+// messages also covers custom ones, and a false match costs only a repetition.
+void conversation::resend_dependencies(
+    kind what, const std::vector<std::string_view>& warming) {
+  // Beyond this, repeating all is cheaper than the search.
+  constexpr std::size_t searched_bytes_max = 8U << 20;
+  auto& subscription = at(what);
+  std::size_t searched_bytes = 0;
+  for (auto bytes : warming)
+    searched_bytes += bytes.size() * subscription.names.size();
+  for (const auto& name : subscription.names) {
+    auto has_name = [&](auto bytes) { return bytes.find(name) != bytes.npos; };
+    if (searched_bytes <= searched_bytes_max &&
+        std::ranges::none_of(warming, has_name))
+      continue;
+    subscription.has[name] = unknown_version;
+  }
 }
 
 void conversation::note_sent(response& about) {
@@ -270,6 +307,8 @@ void conversation::note_sent(response& about) {
   it.is_answered = it.awaits_answer = true;
   it.sent.clear();
   it.removed = about.removed;
+  it.ends_warming = false;
+  std::vector<std::string_view> updated;
   for (auto& name : about.removed) {
     it.has.erase(name);
     it.owed.erase(name);
@@ -281,14 +320,17 @@ void conversation::note_sent(response& about) {
     if (auto suspect = it.suspects.extract(name);
         suspect && suspect.mapped() != one->version)
       it.accepted.erase(name);
-    auto [place, is_new] = it.has.try_emplace(name, one->version);
-    if (is_new || place->second != one->version)
+    auto& version = it.has.try_emplace(name, unknown_version).first->second;
+    it.ends_warming = it.ends_warming || version == unknown_version;
+    if (std::exchange(version, one->version) != one->version) {
       it.sent[name] = one->version;
-    // A proxy sets up a changed cluster anew, and asks nobody for its
-    // instances.
-    if (!is_new && place->second != one->version && about.what == kind::cluster)
-      at(kind::endpoints).has.erase(name);
-    place->second = one->version;
+      updated.emplace_back(*one->bytes);
+    }
+  }
+  if (is_whole(about.what)) {
+    resend_dependencies(kind::secret, updated);
+    resend_dependencies(
+        about.what == kind::cluster ? kind::endpoints : kind::route, updated);
   }
 }
 

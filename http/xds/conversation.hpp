@@ -1,9 +1,10 @@
 #pragma once
 
 // One xDS stream: what the client wants, what it has, and what it is sent next.
-// Only what has changed is sent, one response of each kind at a time. A proxy
-// first gets what others refer to, then those that refer to it, and what is no
-// longer used goes last: at no moment does a listener lead to nowhere.
+// What has changed is sent, with the resources that it needs to become active,
+// one response of each kind at a time. A proxy first gets what others refer to,
+// then those that refer to it, and what is no longer used goes last: at no
+// moment does a listener lead to nowhere.
 //
 // A proxy that rejects a listener or a route goes on with the one it had. If
 // the two differ in who may pass, the stream fails closed: the listener is
@@ -54,6 +55,7 @@ private:
     bool is_answered = false;
     bool wants_all = false;
     bool awaits_answer = false; // the client has not yet taken the latest
+    bool ends_warming = false;  // the latest has more than mere changes
     std::string nonce;          // of the latest response
     std::string refusal;
     std::set<std::string> names;
@@ -80,7 +82,10 @@ private:
   std::map<std::string, const resource*> wanted(kind what) const;
   std::optional<response> compare(kind what) const;
   bool is_settled(kind what) const;
+  bool are_references_current() const;
   bool may_send(kind what) const;
+  void resend_dependencies(kind what,
+                           const std::vector<std::string_view>& warming);
   void note_sent(response& about);
 
   dialect spoken_;

@@ -210,6 +210,77 @@ TEST_CASE("a changed cluster gets its endpoints again") {
   CHECK(told[1].names == names{"a"});
 }
 
+TEST_CASE("a subscribed name is sent whatever version the client has") {
+  for (auto what : {kind::endpoints, kind::secret, kind::route}) {
+    talk it(dialect::delta);
+    it.set(what, "a", "1");
+    it.offer();
+    it.ask(what, {"a"}, {.known = {{"a", "1"}}});
+    CHECK(it.next().at(0).names == names{"a"});
+  }
+}
+
+TEST_CASE("a resource is repeated after a cluster or listener that names it") {
+  for (auto spoken : {dialect::delta, dialect::world})
+    for (auto [parent, child] : {std::pair{kind::cluster, kind::endpoints},
+                                 {kind::cluster, kind::secret},
+                                 {kind::listener, kind::secret},
+                                 {kind::listener, kind::route}}) {
+      talk it(spoken);
+      it.set(parent, "a");
+      it.set(child, "a");
+      it.set(child, "b");
+      it.offer();
+      it.ask(child, {"a", "b"}, {.nonce = "of the previous stream"});
+      it.answer(it.next().at(0),
+                spoken == dialect::world ? names{"a", "b"} : names{});
+      it.ask(parent);
+      auto responses = it.next();
+      it.answer(responses.at(0));
+      auto repeated = responses.size() > 1 ? responses[1] : it.next().at(0);
+      CHECK(repeated.type == type_of(child));
+      CHECK(repeated.names == names{"a"});
+    }
+}
+
+TEST_CASE("after a reconnect, an old cluster outlasts its listener") {
+  talk it(dialect::delta);
+  it.set(kind::listener, "in", "2");
+  it.offer();
+  it.ask(kind::cluster, {}, {.known = {{"old", "1"}}});
+  it.ask(kind::listener, {}, {.known = {{"in", "1"}}});
+  auto clusters = it.next().at(0);
+  CHECK(clusters.removed.empty());
+  it.answer(clusters);
+  it.answer(it.next().at(0));
+  CHECK(it.next().at(0).removed == names{"old"});
+}
+
+TEST_CASE("endpoints that keep changing do not hold back a listener") {
+  talk it(dialect::delta);
+  it.set(kind::endpoints, "a", "1");
+  it.set(kind::listener, "in");
+  it.offer();
+  it.ask(kind::endpoints, {"a"});
+  it.ask(kind::listener);
+  it.answer(it.next().at(0));
+  it.set(kind::endpoints, "a", "2");
+  it.offer();
+  CHECK(it.next().at(1).names == names{"in"});
+}
+
+TEST_CASE("unsubscribing under a wildcard gets a response") {
+  talk it(dialect::delta);
+  it.set(kind::cluster, "a");
+  it.offer();
+  it.ask(kind::cluster, {"*", "a", "b"});
+  it.answer(it.next().at(0));
+  it.ask(kind::cluster, {}, {.dropped = {"a", "b"}});
+  auto response = it.next().at(0);
+  CHECK(response.names == names{"a"});
+  CHECK(response.removed == names{"b"});
+}
+
 TEST_CASE("a refusal is remembered until the client takes something") {
   talk it(dialect::delta);
   it.set(kind::listener, "in");
