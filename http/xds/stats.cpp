@@ -1,9 +1,14 @@
 #include "http/xds/stats.hpp"
 
+#include "http/json/base64.hpp"
 #include "http/xds/envoy/extensions.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/parts.hpp"
-#include "http/xds/requests.hpp"
+
+#include <openssl/evp.h>
+#include <openssl/sha.h>
+
+#include <filesystem>
 
 namespace praetor::http::xds {
 
@@ -30,10 +35,16 @@ message grpc_filters(std::string_view protocol) {
 
 std::string telemetry_socket(const settings& proxy, const std::string& id) {
   auto directory = proxy.text("envoy_telemetry_collector_bind_socket_dir");
-  // The ID itself may be too long for the path of a socket.
-  return directory.starts_with('/')
-             ? directory + "/" + short_digest(id) + ".sock"
-             : "";
+  // Consul Dataplane computes this name for its own bootstrap.
+  const auto qualified_id = "default_" + id;
+  std::string digest(SHA_DIGEST_LENGTH, '\0');
+  if (!directory.starts_with('/') ||
+      EVP_Digest(qualified_id.data(), qualified_id.size(),
+                 reinterpret_cast<unsigned char*>(digest.data()), nullptr,
+                 EVP_sha1(), nullptr) != 1)
+    return {};
+  return std::filesystem::path(directory).lexically_normal() /
+         (encode_base64url(digest) + ".sock");
 }
 
 } // namespace praetor::http::xds

@@ -158,6 +158,9 @@ def sharing(binary):
     define(server, "proxy-defaults", "global",
            Config={"envoy_telemetry_collector_bind_socket_dir": "/sockets"})
     fleet.expect(LISTENER, "/sockets/", *others)
+    # As Consul Dataplane computes it.
+    fleet.expect(LISTENER, "/sockets/qnUJkiUxaVOzsJokfDqmLppvau0.sock",
+                 others[0])
     equal(len({name for pod in others for name in pod.resources[LISTENER]
                if b"/sockets/" in name}), 2)
 

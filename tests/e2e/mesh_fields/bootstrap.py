@@ -38,7 +38,7 @@ ROWS = [
                "local_cluster,fixed_value:own},{tag_name:canary,fixed_value:1"),
     Bootstraps(KEY + "tracing_json", ZIPKIN, "ZipkinConfig"),
     Bootstraps(KEY + "telemetry_collector_bind_socket_dir", "$HOME",
-               r"path:$HOME/\w+.sock.*MetricsServiceConfig"),
+               r"path:$HOME/[\w-]{27}.sock.*MetricsServiceConfig"),
     Adds(KEY + "telemetry_collector_bind_socket_dir", "$HOME",
          r"name:consul-telemetry-collector:$HOME/\w+.sock"),
 ]
