@@ -286,9 +286,10 @@ std::size_t grpc_connection::arriving() const {
 }
 
 std::size_t grpc_connection::held_bytes() const {
+  constexpr std::size_t stream_bytes = 384; // in nghttp2
   std::size_t sum = 0;
   for (auto& [id, open] : calls_)
-    sum += sizeof(call) + open->incoming.capacity() +
+    sum += stream_bytes + sizeof(call) + open->incoming.capacity() +
            open->outgoing.capacity() + open->why.size();
   return sum;
 }

@@ -19,8 +19,9 @@ namespace praetor::http {
 
 /// One message of a client: a proxy's first one lists all its extensions.
 inline constexpr std::size_t grpc_message_bytes_max = 4 << 20; // as gRPC's own
-/// Calls that are open at once; a proxy has one.
-inline constexpr std::uint32_t grpc_calls_max = 16;
+/// Calls that are open at once, as in Consul: a dataplane makes one for each
+/// DNS query. The owner of the connection limits their memory by `held_bytes`.
+inline constexpr std::uint32_t grpc_calls_max = 2048;
 /// Metadata of one call.
 inline constexpr std::size_t grpc_metadata_bytes_max = 16 << 10;
 

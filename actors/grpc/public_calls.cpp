@@ -96,7 +96,7 @@ bool public_calls::keeps_open() {
 std::size_t public_calls::held_bytes() const {
   std::size_t sum = 0;
   for (const auto& [id, call] : calls_)
-    sum += call.bytes;
+    sum += call.bytes + call.token.size();
   return sum;
 }
 

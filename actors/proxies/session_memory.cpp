@@ -22,13 +22,18 @@ bool charge_connection(proxy_session_state& session) {
   constexpr std::size_t call_bytes = 8U << 10;   // its request to the HTTP API
   const auto& connection = *session.connection;
   auto buffered = connection.held_bytes() + session.api.held_bytes();
-  for (const auto& event : session.input)
+  for (const auto& event : session.input) {
     buffered += sizeof event + event.bytes.size();
+    for (const auto& [name, value] : event.metadata)
+      buffered += name.size() + value.size();
+  }
   auto unverified = buffered;
-  bool is_admitted = false;
   const auto* token = &session.api.verified_token();
+  bool is_admitted = session.parts->checks_tokens && !token->empty();
   for (const auto& [call, stream] : session.calls) {
-    unverified += stream.named_bytes + stream.token.size();
+    unverified += sizeof stream + stream.named_bytes + stream.token.size();
+    if (!stream.has_begun) // its own charge starts with its first request
+      buffered += sizeof stream + stream.token.size();
     is_admitted = is_admitted || stream.is_admitted || !stream.proof.empty();
     if (stream.has_valid_token)
       token = &stream.token;

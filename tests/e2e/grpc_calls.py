@@ -79,16 +79,20 @@ class Call:
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         self.frame(SETTINGS, 0, 0, b"")
         self.received = b""
+        self.open(1, method, request, token, **more)
+
+    def open(self, stream, method, request, token="", **more):
+        """Starts a call. `next` does not distinguish between calls."""
         headers = {":method": "POST", ":scheme": "http", ":authority": "agent",
                    ":path": f"/hashicorp.consul.{method}",
                    "x-consul-token": token, **more}
-        self.frame(HEADERS, END_HEADERS, 1, b"".join(
+        self.frame(HEADERS, END_HEADERS, stream, b"".join(
             b"\0" + short(name) + short(value)
             for name, value in headers.items() if value))
         data = struct.pack(">BI", 0, len(encode(request))) + encode(request)
         for at in range(0, len(data), FRAME_BYTES_MAX):
-            self.frame(DATA, 0, 1, data[at:at + FRAME_BYTES_MAX])
-        self.frame(DATA, END_STREAM, 1, b"")
+            self.frame(DATA, 0, stream, data[at:at + FRAME_BYTES_MAX])
+        self.frame(DATA, END_STREAM, stream, b"")
 
     def __enter__(self):
         return self

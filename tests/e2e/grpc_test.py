@@ -4,6 +4,7 @@
 import base64
 import contextlib
 import json
+import socket
 import subprocess
 
 import grpc_calls as grpc
@@ -347,6 +348,23 @@ def _(binary, home):
 def _(binary, home):
     with Vault(home) as vault:
         check_signing(start(binary, acl={}, **vault.connect()), home)
+
+
+@test("lookups that wait for a recursor do not block their connection")
+def slow_lookups(binary):
+    def query(name):
+        return grpc.DNS_QUERY, {1: dns_question(name), 2: grpc.UDP}, ROOT
+
+    with socket.socket(type=socket.SOCK_DGRAM) as recursor:
+        recursor.bind(("127.0.0.1", 0))
+        node = start(binary, dns_config={"recursor_timeout": "5m"},
+                     recursors=[f"127.0.0.1:{recursor.getsockname()[1]}"])
+        wait_for(node, "/v1/catalog/service/consul", "consul")
+        with Call(node, *query("first.test")) as calls:
+            for stream in range(3, 801, 2):
+                calls.open(stream, *query(f"host{stream}.test"))
+            calls.open(801, *query("consul.service.consul"))
+            contains(calls.next()[1][0], b"\6consul\7service")
 
 
 if __name__ == "__main__":
