@@ -1,6 +1,7 @@
 #include "actors/enrollment/api_records.hpp"
 
 #include "http/cloud/discover.hpp"
+#include "http/json/lenient_read.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
@@ -25,6 +26,8 @@ read_cluster_body(std::string_view body,
   for (const auto& member : json->get_object()) {
     const std::string name = member.key();
     auto field = known.find(name);
+    if (field == known.end() && http::is_unset(member.value()))
+      continue;
     if (field == known.end())
       return bad_input("unknown field \"" + name + "\"");
     if (!member.value().is_null() && member.value().kind() != field->second)

@@ -141,7 +141,7 @@ void lenient_reader::ignore(std::string_view name) {
 
 void lenient_reader::finish() const {
   for (auto& [key, given] : from_)
-    if (!knows(key))
+    if (!knows(key) && (faults_.rejects_unset || !is_unset(given)))
       reject(key, "");
 }
 

@@ -19,6 +19,8 @@ struct lenient_faults {
   std::vector<std::string> values;
   std::vector<std::string> unknown; // each with its path
   std::size_t item_bytes = 0;       // of all list items so far
+  /// Whether an unknown name is a fault even if its value `is_unset`.
+  bool rejects_unset = false;
 
   /// "2 error(s) decoding:\n\n* ..." or "1 error occurred: ..."; or nothing.
   std::string text() const;

@@ -1,6 +1,7 @@
 // Members of request bodies that Consul's clients send, and for which the
 // decoders have no field. They are accepted only if they ask for nothing.
 
+#include "http/json/lenient_read.hpp"
 #include "http/json/read.hpp"
 #include "http/scope.hpp"
 #include "protocol/base/ascii.hpp"
@@ -36,13 +37,14 @@ constexpr auto unsupported_members = std::to_array<unsupported_member>({
 } // namespace
 
 void reject_unknown_member(json_field& member) {
+  if (is_unset(member.value()))
+    return;
   auto message = unknown_field(member.name());
   for (const auto& [name, reason, is_scope] : unsupported_members) {
     if (!equals_ignoring_case(member.name(), name))
       continue;
     const auto* text = member.value().if_string();
-    if (member.empty(name) ||
-        (is_scope && text != nullptr && is_default_scope(*text)))
+    if (is_scope && text != nullptr && is_default_scope(*text))
       return;
     message.append(" - ").append(reason);
   }

@@ -107,6 +107,28 @@ def filtered_lists(binary):
             equal(response.headers.get(FILTERED), expected, path)
 
 
+@test("an unknown field is ignored if it is empty, and rejected otherwise")
+def unknown_fields(binary):
+    node = Node(binary).start()
+    empty = None, "", [], {}, 0, False, {"Inner": None}
+    for value in *empty, "x", 1, True, {"Inner": ["x"]}:
+        new = {"Future": value}
+        for path, body in (
+                ("config", {"Kind": "http-route", "Name": "r",
+                            "Rules": [{"Filters": new}]}),
+                ("config", {"Kind": "service-intentions", "Name": "db",
+                            "Sources": [{"Name": "a", "Action": "deny", **new}]
+                            }),
+                ("agent/service/register", {"Name": "web", **new}),
+                ("agent/service/register", {"Name": "web", "Locality": new}),
+                ("agent/check/register", {"Name": "c", "TTL": "1h", **new}),
+                ("catalog/register", {"Node": "n", "Address": "a", **new}),
+                ("txn", [{"KV": {"Verb": "set", "Key": "k", **new}}])):
+            response = node.http("PUT", f"/v1/{path}", body)
+            equal((response.status, "Future" in response.text),
+                  (200, False) if value in empty else (400, True), str(body))
+
+
 @test("CSRMaxPerSecond limits signing, and unused values are named")
 def unused_values(binary, home):
     node = Node(binary, config={

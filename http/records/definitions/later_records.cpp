@@ -84,6 +84,7 @@ status check_encoded_fields(const std::string& record,
   if (!parsed || !parsed->is_object())
     return bad_input(record + ": the encoded fields are not a JSON object");
   lenient_faults faults;
+  faults.rejects_unset = true; // responses repeat this text
   lenient_reader reader(parsed->get_object(), record, faults);
   describe(reader, fields);
   reader.finish();

@@ -450,11 +450,11 @@ TEST_CASE("errors of ACL records name the innermost type") {
             "ACLServiceIdentity.ServiceIdentities.Datacenters of type string");
   CHECK(inner("NodeIdentities", R"({"Datacenter":1})") ==
         wrong + "ACLNodeIdentity.NodeIdentities.Datacenter of type string");
-  CHECK(inner("NodeIdentities", R"({"Datacenters":[]})") ==
+  CHECK(inner("NodeIdentities", R"({"Datacenters":["a"]})") ==
         "json: unknown field \"Datacenters\"");
   CHECK(trouble(read_acl_token(R"({"ExpirationTime":true})")) ==
         "Time.UnmarshalJSON: input is not a JSON string");
-  CHECK(trouble(read_acl_token(R"({"Type":""})")) ==
+  CHECK(trouble(read_acl_token(R"({"Type":"x"})")) ==
         "json: unknown field \"Type\"");
 }
 
