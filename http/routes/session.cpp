@@ -54,20 +54,12 @@ std::string behavior_fault(session_request& given) {
   return {};
 }
 
-// The error of a text that cannot be the id of a session; else empty.
-std::string id_fault(std::string_view id) {
-  auto fault = uuid_fault(id);
-  return fault.empty() ? fault : "failed session lookup: " + fault;
-}
-
 // What a change of an existing session is refused for, in Consul's order.
 std::optional<action> bad_session_id(const call& c) {
   if (c.rest.empty())
     return refuse(400, "Missing session");
   if (auto other = other_datacenter(c.from, c.node))
     return *other;
-  if (auto fault = id_fault(c.rest); !fault.empty())
-    return refuse(500, fault);
   return std::nullopt;
 }
 
@@ -103,6 +95,9 @@ action session_create(const call& c) {
 action session_destroy(const call& c) {
   if (auto refused = bad_session_id(c))
     return *refused;
+  // No session has such an ID, and arbitrary text does not belong in the log.
+  if (!uuid_fault(c.rest).empty())
+    return reply(json_reply("true", pretty(c)));
   return write_of(c, model::session_destroy{canonical_id(c.rest)});
 }
 
@@ -119,11 +114,8 @@ action session_info(const call& c) {
   auto rules = session_reads;
   rules.missing = "Missing session";
   auto asked = read(c, query_kind::session_info, rules);
-  if (auto* wanted = std::get_if<read_action>(&asked)) {
-    if (auto fault = id_fault(c.rest); !fault.empty())
-      return failed_read(error_reply(500, fault));
+  if (auto* wanted = std::get_if<read_action>(&asked))
     wanted->query.name = canonical_id(c.rest);
-  }
   return asked;
 }
 

@@ -132,9 +132,7 @@ public:
       return refuse(ok.failure());
     auto& given = command.query;
     if (auto& id = given.session; !id.empty()) {
-      if (auto fault = uuid_fault(id); !fault.empty())
-        return refuse(bad_input("invalid session: " + fault));
-      if (!on_.catalog.session(id))
+      if (!uuid_fault(id).empty() || !on_.catalog.session(id))
         return refuse(fail(errc::not_found, "invalid session \"" + id + "\""));
     }
     if (auto ok = model::check_template(given); !ok)

@@ -80,10 +80,7 @@ result<bool> kv_table::carry_out(modify_index at,
   case model::kv_verb::lock:
     if (operation.session.empty())
       return bad_input("missing session");
-    if (operation.session.size() != session_id_bytes)
-      return bad_input("failed session lookup: index error: UUID must be 36 "
-                       "characters");
-    if (!session_lives)
+    if (operation.session.size() != session_id_bytes || !session_lives)
       return bad_input("invalid session \"" + operation.session + "\"");
     return lock(at, operation, changes);
   case model::kv_verb::unlock:

@@ -139,25 +139,11 @@ TEST_CASE("a session is renewed by its id, which asks the agent") {
   CHECK(at.reply("PUT", path + "?index=x") == "400 Invalid index");
 }
 
-TEST_CASE("what cannot be an id is refused as Consul's index refuses it") {
+TEST_CASE("a session ID that is not a UUID is merely unknown") {
   site at;
-  const std::pair<std::string, std::string> wrong[] = {
-      {"x", "UUID must be 36 characters"},
-      {"00000000-0000-0000-0000-00000000000-",
-       "UUID should have maximum of 4 \"-\"; got 5"},
-      {"00000000-0000-0000-000000000000000000", "UUID must be 36 characters"},
-      {"00000000-0000-0000-0000000000000000a",
-       "Input (without hyphens) must be even length"},
-      {"zzzzzzzz-zzzz-zzzz-zzzz-zzzzzzzzzzzz",
-       "Invalid UUID: encoding/hex: invalid byte: U+007A 'z'"},
-  };
-  for (auto& [id, why] : wrong) {
-    CAPTURE(id);
-    auto expected = "500 failed session lookup: index error: " + why;
-    CHECK(at.reply("PUT", "/v1/session/destroy/" + id) == expected);
-    CHECK(at.reply("PUT", "/v1/session/renew/" + id) == expected);
-    CHECK(at.reply("GET", "/v1/session/info/" + id) == expected);
-  }
+  CHECK(at.reply("PUT", "/v1/session/destroy/x") == "200 true");
+  CHECK(at.wanted<agent_action>("PUT", "/v1/session/renew/x?pretty").pretty);
+  CHECK(at.wanted<read_action>("GET", "/v1/session/info/x").query.name == "x");
 }
 
 TEST_CASE("a change of a session refuses datacenter before id") {

@@ -85,8 +85,7 @@ TEST_CASE("names are nobody else's, and no ids") {
 
 TEST_CASE("a query that is bound to a session ends with it") {
   world w;
-  CHECK(w.put(first_id, "a", "zz") ==
-        "invalid session: index error: UUID must be 36 characters");
+  CHECK(w.put(first_id, "a", "zz") == "invalid session \"zz\"");
   CHECK(w.put(first_id, "a", some_session) ==
         "invalid session \"" + some_session + "\"");
   w.add_session();
