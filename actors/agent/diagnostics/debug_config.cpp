@@ -116,6 +116,9 @@ void add_identity(settings& fields, const agent_info& info) {
       .set("DevMode", config.dev_mode)
       .set("DisableHostNodeID", config.disable_host_node_id)
       .set("EnterpriseRuntimeConfig", raw_json{"{}"})
+      .set("Locality", settings()
+                           .set("Region", config.locality_region)
+                           .set("Zone", config.locality_zone))
       .set("NodeID", info.node.id)
       .set("NodeMeta", config.node_meta)
       .set("NodeName", info.node.name)
@@ -123,6 +126,7 @@ void add_identity(settings& fields, const agent_info& info) {
       .set("PeeringEnabled", config.peering_enabled)
       .set("PidFile", config.pid_file)
       .set("PrimaryDatacenter", config.primary_datacenter)
+      .set("ReadReplica", config.non_voting_server)
       .set("Revision", "")
       .set("SegmentLimit", 0) // segments are unsupported
       .set("SegmentName", config.segment)
@@ -130,6 +134,7 @@ void add_identity(settings& fields, const agent_info& info) {
       .set("Segments", raw_json{"[]"})
       .set("ServerMode", config.server)
       .set("Version", info.version)
+      .set("VersionMetadata", "")
       .set("VersionPrerelease", "");
 }
 
@@ -167,76 +172,6 @@ void add_joining(settings& fields, const agent_config& config) {
   add_pool("WAN", config.gossip_wan);
 }
 
-// -- ACLs and TLS ------------------------------------------------------------
-
-void add_access(settings& fields, const agent_config& config) {
-  for (auto* name :
-       {"ACLAgentMasterToken", "ACLAgentToken", "ACLMasterToken",
-        "ACLReplicationToken", "ACLToken", "EncryptKey", "KeyFile"})
-    fields.hide(name);
-  auto& acl = config.acl;
-  auto& tls = config.tls;
-  fields.set("ACLDatacenter", config.primary_datacenter)
-      .set("ACLDefaultPolicy", acl.default_policy)
-      .set("ACLDisabledTTL", span{}) // unsupported
-      .set("ACLDownPolicy", acl.down_policy)
-      .set("ACLEnableKeyListPolicy", acl.enable_key_list_policy)
-      .set("ACLEnableTokenPersistence", acl.enable_token_persistence)
-      .set("ACLPolicyTTL", acl.policy_ttl)
-      .set("ACLRoleTTL", acl.role_ttl)
-      .set("ACLTokenReplication", acl.enable_token_replication)
-      .set("ACLTokenTTL", acl.token_ttl)
-      .set("ACLsEnabled", acl.enabled)
-      .set("AutoEncryptAllowTLS", tls.auto_encrypt_allow_tls)
-      .set("AutoEncryptDNSSAN", tls.auto_encrypt_dns_san)
-      .set("AutoEncryptIPSAN", tls.auto_encrypt_ip_san)
-      .set("AutoEncryptTLS", tls.auto_encrypt_tls)
-      .set("CAFile", tls.rpc.ca_file)
-      .set("CAPath", tls.rpc.ca_path)
-      .set("CertFile", tls.rpc.cert_file)
-      .set("DisableKeyringFile", config.encryption.disable_keyring_file)
-      .set("EnableAgentTLSForChecks", tls.use_for_checks)
-      .set("EncryptVerifyIncoming", config.encryption.verify_incoming)
-      .set("EncryptVerifyOutgoing", config.encryption.verify_outgoing)
-      .set("ServerName", tls.server_name)
-      .set("TLSCipherSuites", tls.rpc.cipher_suites.empty()
-                                  ? std::vector<std::string>{}
-                                  : std::vector{tls.rpc.cipher_suites})
-      .set("TLSMinVersion", tls.rpc.min_version)
-      .set("TLSPreferServerCipherSuites", tls.rpc.prefer_server_cipher_suites)
-      .set("VerifyIncoming", tls.verify_incoming)
-      .set("VerifyIncomingHTTPS", tls.https.verify_incoming)
-      .set("VerifyIncomingRPC", tls.rpc.verify_incoming)
-      .set("VerifyOutgoing", tls.verify_outgoing)
-      .set("VerifyServerHostname", tls.verify_server_hostname);
-  auto protocol = [](const tls_protocol_settings& values) {
-    settings block;
-    block.set("CAFile", values.ca_file)
-        .set("CAPath", values.ca_path)
-        .set("CertFile", values.cert_file)
-        .set("TLSMinVersion", "TLSv1_" + values.min_version.substr(4))
-        .set("VerifyIncoming", values.verify_incoming)
-        .hide("KeyFile");
-    return block;
-  };
-  fields.set("TLS", settings()
-                        .set("AutoTLS", tls.requests_certificate())
-                        .set("GRPC", protocol(tls.grpc))
-                        .set("HTTPS", protocol(tls.https))
-                        .set("InternalRPC",
-                             protocol(tls.rpc)
-                                 .set("VerifyOutgoing", tls.verify_outgoing)
-                                 .set("VerifyServerHostname",
-                                      tls.verify_server_hostname)));
-  settings auto_config;
-  auto_config
-      .set("Authorizer",
-           settings().set("Enabled", tls.auto_config.authorization.enabled))
-      .set("Enabled", tls.auto_config.enabled)
-      .hide("IntroToken");
-  fields.set("AutoConfig", auto_config);
-}
-
 // -- DNS, HTTP, logging and telemetry ----------------------------------------
 
 void add_dns(settings& fields, const agent_config& config) {
@@ -270,6 +205,12 @@ void add_dns(settings& fields, const agent_config& config) {
     fields.set("DNSWeightedOrder", true);
 }
 
+int rate_mode_number(const std::string& mode) {
+  if (mode == "enforcing")
+    return 2;
+  return mode == "permissive" ? 1 : 0;
+}
+
 void add_serving(settings& fields, const agent_config& config) {
   auto& limits = config.limits;
   fields.set("AllowWriteHTTPFrom", config.http.allow_write_from)
@@ -280,6 +221,7 @@ void add_serving(settings& fields, const agent_config& config) {
       .set("DisableKVKeyValidation", config.disable_kv_key_validation)
       .set("HTTPMaxHeaderBytes", config.http.max_header_bytes)
       .set("RPCClientTimeout", limits.rpc_client_timeout)
+      .set("RequestLimitsMode", rate_mode_number(limits.request_limits.mode))
       .set("RequestLimitsReadRate", limits.request_limits.read_rate)
       .set("RequestLimitsWriteRate", limits.request_limits.write_rate)
       .set("ServerRejoinAgeMax", config.server_rejoin_age_max)
@@ -308,6 +250,10 @@ void add_serving(settings& fields, const agent_config& config) {
       .set("RPCRateLimit", limits.rpc_rate)
       .set("SessionTTLMin", config.session_ttl_min)
       .set("TxnMaxReqLen", limits.txn_max_req_len)
+      .set("UIConfig", settings()
+                           .set("ContentPath", config.ui_content_path)
+                           .set("Dir", config.ui_dir)
+                           .set("Enabled", config.ui))
       .set("UIContentPath", config.ui_content_path)
       .set("UIDir", config.ui_dir);
 }
@@ -331,8 +277,13 @@ void add_reporting(settings& fields, const agent_config& config) {
       .set("DisableHostname", sinks.disable_hostname)
       .set("DogstatsdAddr", sinks.dogstatsd_address)
       .set("DogstatsdTags", sinks.dogstatsd_tags)
+      .set("EnableHostMetrics", sinks.enable_host_metrics)
       .set("FilterDefault", sinks.filter_default)
       .set("MetricsPrefix", sinks.metrics_prefix)
+      .set("PrometheusOpts",
+           settings()
+               .set("Expiration", sinks.prometheus_retention_time)
+               .set("Name", sinks.metrics_prefix))
       .set("PrometheusRetentionTime", sinks.prometheus_retention_time)
       .set("StatsdAddr", sinks.statsd_address)
       .set("StatsiteAddr", sinks.statsite_address);
@@ -396,16 +347,21 @@ raw_json describe_definition(const model::check_definition& definition) {
   fields.set("AliasNode", definition.alias_node)
       .set("AliasService", definition.alias_service)
       .set("DeregisterCriticalServiceAfter", definition.deregister_after)
+      .set("DisableRedirects", definition.disable_redirects)
       .set("DockerContainerID", definition.docker_container_id)
       .set("FailuresBeforeCritical", definition.failures_before_critical)
+      .set("FailuresBeforeWarning", definition.failures_before_warning)
       .set("GRPC", definition.grpc)
       .set("GRPCUseTLS", definition.grpc_use_tls)
+      .set("H2PING", definition.h2ping)
+      .set("H2PingUseTLS", definition.h2ping_use_tls)
       .set("HTTP", http::debug::public_url(definition.http))
       .set("ID", definition.id)
       .set("Interval", definition.interval)
       .set("Method", definition.method)
       .set("Name", definition.name)
       .set("Notes", definition.notes)
+      .set("OSService", definition.os_service)
       .set("OutputMaxSize", definition.output_max_size)
       .set("ScriptArgs", public_command(definition.args))
       .set("ServiceID", definition.service_id)
@@ -413,9 +369,12 @@ raw_json describe_definition(const model::check_definition& definition) {
       .set("Status", definition.status)
       .set("SuccessBeforePassing", definition.success_before_passing)
       .set("TCP", definition.tcp)
+      .set("TCPUseTLS", definition.tcp_use_tls)
+      .set("TLSServerName", definition.tls_server_name)
       .set("TLSSkipVerify", definition.tls_skip_verify)
       .set("TTL", definition.ttl)
       .set("Timeout", definition.timeout)
+      .set("UDP", definition.udp)
       .hide("Token");
   return fields.to_json();
 }
@@ -476,7 +435,7 @@ settings describe_config(const agent_info& info) {
   add_identity(fields, info);
   add_addresses(fields, config);
   add_joining(fields, config);
-  add_access(fields, config);
+  add_access_settings(fields, config);
   add_dns(fields, config);
   add_serving(fields, config);
   add_reporting(fields, config);

@@ -9,4 +9,8 @@ namespace praetor::actors {
 /// Consul's field names and with all secrets hidden.
 http::debug::settings describe_config(const agent_info& info);
 
+/// The part of `describe_config` that is in debug_access.cpp.
+void add_access_settings(http::debug::settings& fields,
+                         const agent_config& config);
+
 } // namespace praetor::actors

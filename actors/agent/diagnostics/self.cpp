@@ -9,6 +9,7 @@
 #include "storage/disk/snapshot_file.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace praetor::actors {
@@ -74,6 +75,12 @@ http::raft_stats collect_raft_stats(const agent_context& context) {
     stats.since_leader_contact = context.time->now() - last_contact;
   stats.configuration =
       describe_raft_peers(state->catalog, leadership->peer_addresses);
+  // A voter without a leader campaigns until there is one.
+  stats.is_candidate =
+      !leadership->leader_known &&
+      std::ranges::any_of(stats.configuration, [&](const auto& peer) {
+        return peer.is_voter && peer.id == context.info->node.id;
+      });
   return stats;
 }
 

@@ -71,7 +71,8 @@ void write_raft_stats(json_writer& json, const raft_stats& raft) {
   json.field("protocol_version_min", "0");
   json.field("snapshot_version_max", "1");
   json.field("snapshot_version_min", "0");
-  json.field("state", raft.is_leader ? "Leader" : "Follower");
+  const auto* other_state = raft.is_candidate ? "Candidate" : "Follower";
+  json.field("state", raft.is_leader ? "Leader" : other_state);
   json.field("term", std::to_string(raft.current_term));
   json.end_object();
 }

@@ -29,6 +29,7 @@ struct raft_stats {
   };
 
   bool is_leader = false;
+  bool is_candidate = false;
   std::string leader_address;
   std::uint64_t current_term = 0;
   std::uint64_t applied_index = 0;

@@ -31,6 +31,10 @@ TEST_CASE("settings are shown as they are in force") {
   CHECK(all["SerfAdvertiseAddrLAN"] == "tcp://10.0.0.1:8301");
   CHECK(all["SerfAdvertiseAddrWAN"] == "");
   CHECK(all["DNSServiceTTL"].at("web") == "5s");
+  CHECK(all["Telemetry"].at("PrometheusOpts").at("Expiration") == "0s");
+  CHECK(all["ACLResolverSettings"].at("ACLDefaultPolicy") == "allow");
+  CHECK(all["ACLDefaultPolicy"] == "allow");
+  CHECK(all["UIConfig"].at("ContentPath") == "/ui/");
 }
 
 TEST_CASE("no setting shows a secret") {
