@@ -219,6 +219,7 @@ e2e_scripts = run_command('sh', '-c',
 # Each agent has an address of its own, so the tests may run at the same time.
 # These load or measure the machine, or boot a second one, and run alone.
 e2e_alone = ['bundles_test', 'busy_test', 'churn_test', 'cluster_test',
+  'consul_alerts_test',
   'crowd_test', 'docker_test', 'generated_input_test', 'hostile_test',
   'large_commands_test', 'noisy_client_test', 'rolling_agents_test',
   'scale_test']
@@ -262,6 +263,7 @@ e2e_extended = e2e_sanitized + [
   'check_expectations_test', 'check_tags_test',
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
   'grpc_test', 'rolling_agents_test',
+  'consul_alerts_test', 'envoy_reconnect_test',
   'gateways_test', 'monitoring_test', 'nomad_test',
   'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',
   'outage_traffic_test', 'restore_gates_test',

@@ -67,9 +67,9 @@ void metrics_registry::count(std::string_view name, instant now,
   note(metric_kind::counter, name, static_cast<double>(times), now);
 }
 
-void metrics_registry::expect(const std::string& counter) {
+void metrics_registry::expect(const std::string& name, metric_kind kind) {
   std::lock_guard guard(mutex_);
-  counters_.try_emplace(counter);
+  (kind == metric_kind::counter ? counters_ : timers_).try_emplace(name);
 }
 
 void metrics_registry::time(std::string_view name, span took, instant now) {

@@ -31,9 +31,16 @@ inline constexpr std::size_t measurements_max = 1u << 16;
 enum class metric_kind : std::uint8_t { gauge, counter, timer };
 
 /// Counters that nearly every request increments, so they take no lock.
-enum class request_counter : std::uint8_t { query, rpc, token_hit, token_miss };
+enum class request_counter : std::uint8_t {
+  query,
+  rpc,
+  token_hit,
+  token_miss,
+  own_rpc
+};
 inline constexpr std::array request_counter_names = {
-    "rpc.query", "rpc.request", "acl.token.cache_hit", "acl.token.cache_miss"};
+    "rpc.query", "rpc.request", "acl.token.cache_hit", "acl.token.cache_miss",
+    "client.rpc"};
 
 inline constexpr std::string_view route_timer_prefix = "http.";
 
@@ -94,8 +101,8 @@ public:
   void sample(std::string_view name, double value, instant now) {
     note(metric_kind::timer, name, value, now);
   }
-  /// Tells the counter from now on, so that its first event shows as a change.
-  void expect(const std::string& counter);
+  /// Exports the metric from now on, so that its first event shows as a change.
+  void expect(const std::string& name, metric_kind kind = metric_kind::counter);
   void time(std::string_view name, span took, instant now);
   /// Sets a gauge, for the sender only: the agent computes gauges when asked.
   void set(std::string name, double value, metric_labels labels = {});

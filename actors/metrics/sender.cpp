@@ -99,6 +99,17 @@ std::shared_ptr<metrics_registry> spawn_metrics(
                      "serf.member.flap", "client.rpc", "client.rpc.exceeded",
                      "client.rpc.failed", "rpc.request", "rpc.request_error"})
     made->expect(rare);
+  if (config.server) {
+    // Monitors for Consul take the absence of these for a failed scrape.
+    for (const auto* counter : {"raft.apply", "rpc.query", "rpc.cross-dc"})
+      made->expect(counter);
+    for (const auto* timer :
+         {"kvs.apply", "txn.apply", "session.apply", "catalog.register",
+          "catalog.deregister", "acl.ResolveToken", "raft.commitTime",
+          "raft.leader.lastContact", "raft.rpc.installSnapshot",
+          "raft.snapshot.persist"})
+      made->expect(timer, metric_kind::timer);
+  }
   if (sinks.empty())
     return made;
   auto parts = std::make_shared<metrics_sender_parts>();

@@ -3,6 +3,9 @@
 // traces, when single writes passed which step.
 
 #include "actors/raft/peer.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
+
+#include <algorithm>
 
 namespace praetor::actors {
 namespace {
@@ -13,6 +16,40 @@ constexpr const char* tolerance_gauge = "autopilot.failure_tolerance";
 // No client waits longer for a write that another server has.
 constexpr span write_age_max = std::chrono::hours(1);
 
+bool is_pre_vote_request(const raft::message& message) {
+  const auto* request = std::get_if<raft::request_vote>(&message);
+  return request != nullptr && request->trial;
+}
+
+// Only the leader hears from all servers. A follower uses the health that the
+// leader has recorded in the catalog.
+tolerance tolerance_at_follower(raft_peer_ptr self) {
+  if (self->state.core->leader().empty())
+    return {.all_healthy = false};
+  auto state = self->state.readers->state.newest();
+  auto view = view_members(self, true);
+  for (auto& server : view.servers) {
+    auto node = state->catalog.node_by_id(server.id);
+    auto check =
+        node ? state->catalog.check(node->name, storage::alive_check) : nullptr;
+    server.healthy = check && check->status == model::check_status::passing;
+  }
+  return tolerance_of(view);
+}
+
+tolerance measure_followers(raft_peer_ptr self) {
+  auto view = view_members(self, false);
+  // A voter that has never responded has been unhealthy since the election.
+  for (const auto& server : view.servers)
+    if (server.votes && !server.leads)
+      self->state.measured->time("raft.leader.lastContact",
+                                 server.silent_for == span::max()
+                                     ? server.stable_for
+                                     : server.silent_for,
+                                 self->state.time->now());
+  return tolerance_of(view);
+}
+
 } // namespace
 
 void measure_output(raft_peer_ptr self, const raft::output& out) {
@@ -21,6 +58,9 @@ void measure_output(raft_peer_ptr self, const raft::output& out) {
     state.telemetry->on_output(out);
   auto& proposed = state.proposed;
   if (!state.core->is_leader()) {
+    // Without a quorum, no election gets beyond its pre-vote.
+    if (std::ranges::any_of(out.send, is_pre_vote_request))
+      state.measured->count("raft.state.candidate", state.time->now());
     proposed.clear();
     state.followed.clear();
     state.journal.clear();
@@ -68,8 +108,11 @@ void measure_role(raft_peer_ptr self, raft::role now) {
   auto& state = self->state;
   if (state.role == raft::role::follower && now == raft::role::pre_candidate)
     metrics_of(state).count("raft.transition.heartbeat_timeout");
-  if (std::exchange(state.role, now) == now || now == raft::role::pre_candidate)
+  const auto before = std::exchange(state.role, now);
+  if (before == now || now == raft::role::pre_candidate)
     return;
+  if (before == raft::role::pre_candidate && now == raft::role::candidate)
+    return; // the election was counted with its pre-vote
   auto* name = now == raft::role::leader      ? "raft.state.leader"
                : now == raft::role::candidate ? "raft.state.candidate"
                                               : "raft.state.follower";
@@ -122,16 +165,8 @@ void measure_cluster(raft_peer_ptr self) {
     state.telemetry->sample(core);
   auto& measured = *state.measured;
   measured.hold("raft.last_index", core.last_index().value);
-  if (!core.is_leader()) {
-    measured.drop(healthy_gauge);
-    measured.drop(tolerance_gauge);
-    return;
-  }
-  auto now = state.time->now();
-  for (auto& [id, follower] : core.followers())
-    if (auto silent = raft::silence_of(core, id, now))
-      measured.time("raft.leader.lastContact", *silent, now);
-  auto all = tolerance_of(view_members(self, false));
+  auto all =
+      core.is_leader() ? measure_followers(self) : tolerance_at_follower(self);
   measured.hold(healthy_gauge, all.all_healthy ? 1 : 0);
   measured.hold(tolerance_gauge, all.failures());
 }

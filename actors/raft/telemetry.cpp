@@ -14,21 +14,23 @@ std::uint64_t gauge_milliseconds(span duration) {
 
 void raft_telemetry::step(raft::core& core, const raft::message& message,
                           instant now) {
-  const char* timer = nullptr;
+  bool is_heartbeat = false;
   if (const auto* append = std::get_if<raft::append_entries>(&message)) {
-    if (append->entries.empty())
-      timer = "raft.rpc.processHeartBeat";
+    is_heartbeat = append->entries.empty();
   } else if (const auto* reply =
                  std::get_if<raft::append_entries_reply>(&message)) {
     if (reply->success && reply->in_term == core.current_term())
       on_reply(*reply);
-  } else if (std::holds_alternative<raft::request_vote>(message)) {
-    timer = "raft.rpc.requestVote";
   }
   auto last_index = core.last_index();
   core.step(message, now);
-  if (timer != nullptr)
-    metrics_.time_since(timer, now);
+  if (is_heartbeat) {
+    // Consul emits the first spelling, and its manual has the second.
+    metrics_.time_since("raft.rpc.processHeartbeat", now);
+    metrics_.time_since("raft.rpc.processHeartBeat", now);
+  } else if (std::holds_alternative<raft::request_vote>(message)) {
+    metrics_.time_since("raft.rpc.requestVote", now);
+  }
   if (!core.is_leader() && core.last_index() > last_index && !unsaved_batch_)
     unsaved_batch_ = mark{.upto = core.last_index(), .since = now};
 }

@@ -7,22 +7,10 @@ import re
 import socket
 
 from node import DEADLINE, Node, check, contains, equal, main, run, test, until
+from scraping import PROMETHEUS, ROOT, await_metric, scrape
 
-PROMETHEUS = {"telemetry": {"prometheus_retention_time": "1m"}}
-ROOT = {"X-Consul-Token": "root"}
 ACL = {"enabled": True, "default_policy": "deny"}
 SERVER_ACL = {**ACL, "tokens": {"initial_management": "root"}}
-
-
-def scrape(node):
-    text = node.http("GET", "/v1/agent/metrics?format=prometheus",
-                     headers=ROOT).ok().text
-    return {name: float(value) for name, value in
-            re.findall(r"^consul_(\S+) (\S+)$", text, re.MULTILINE)}
-
-
-def await_metric(node, name, value):
-    until(f"{name} is {value}", lambda: scrape(node).get(name) == value)
 
 
 @test("an agent reports the Consul version and its own release")

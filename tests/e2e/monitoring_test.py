@@ -2,23 +2,19 @@
 """What is installed for Prometheus and Grafana: a real Prometheus asks three
 servers and has an answer to every query."""
 
-import functools
 import json
-import pathlib
 import re
-import shutil
 import subprocess
 import urllib.parse
 import urllib.request
 
 from cluster import Cluster, certificates
 from enrolled import Host
-from node import check, contains, equal, main, random_address, run, Skipped
+from node import check, contains, equal, main, random_address, run
 from node import test, until
-from packages import keep_until_exit, SOURCES
+from packages import SOURCES
+from scraping import FILES, programs
 
-FILES = SOURCES / "scripts" / "packaging" / "monitoring"
-FETCH_SECONDS = 120
 ANSWER_SECONDS = 60
 PORT = 9090
 COMPARISON = re.compile(r" [<>] [\d.]+$")
@@ -47,23 +43,6 @@ INCIDENTS = [
     ("migration_cut_over", "0x10", ""),
     ("migration_cut_over", "1x10", "HostStillOnConsul"),
 ]
-
-
-@functools.cache
-def programs():
-    """Returns the folder with Debian's prometheus and promtool, which are not
-    installed: the package would start a service."""
-    found = shutil.which("prometheus")
-    if found:
-        return pathlib.Path(found).parent
-    if not shutil.which("dpkg-deb"):
-        raise Skipped("there is no prometheus")
-    home = keep_until_exit("praetor-prometheus-")
-    fetched = run("sh", "-c", f"cd {home} && apt-get download prometheus && "
-                  "dpkg-deb -x prometheus_*.deb .", seconds=FETCH_SECONDS)
-    if fetched.code:
-        raise Skipped("prometheus cannot be fetched")
-    return home / "usr" / "bin"
 
 
 def queries():
@@ -143,6 +122,7 @@ def incidents(home):
     background = [
         {"series": f"consul_migration_{name}", "values": "1x10"}
         for name in ("hosts_consul", "lag_ms_to_consul")]
+    background.append({"series": "consul_raft_leader_known", "values": "1x10"})
     cases = []
     for series, values, alerts in INCIDENTS:
         check(f"`consul_{series.split('{')[0]}`" in documented, series)

@@ -50,7 +50,10 @@ std::map<unsigned long, std::uint64_t> read_loop_cpu_ms() {
 void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
   auto memory = read_own_memory();
   gauges.push_back({"runtime.alloc_bytes", memory.resident_bytes});
-  gauges.push_back({"runtime.sys_bytes", memory.virtual_bytes});
+  // Alerts compare this with the host's memory, so it excludes address space
+  // that is only reserved.
+  gauges.push_back({"runtime.sys_bytes", memory.resident_bytes});
+  gauges.push_back({"runtime.virtual_bytes", memory.virtual_bytes});
   gauges.push_back({"client_memory.bytes", client_memory().total()});
   gauges.push_back({"client_memory.rejections", client_memory().rejections()});
   gauges.push_back({"runtime.descriptors.open", open_descriptors()});
@@ -85,6 +88,10 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
         {"raft.fsm.lag_ms", gauge_units<std::chrono::milliseconds>(
                                 context.published->raft.apply_lag())});
     auto newest = context.published->state.newest();
+    // Only the leader runs their timers, and dashboards add up all servers.
+    gauges.push_back(
+        {"session_ttl.active",
+         leadership->is_leader ? newest->catalog.ttl_session_count() : 0});
     gauges.push_back(
         {"state.quota.used_bytes", storage::state_memory(*newest)});
     gauges.push_back({"state.quota.limit_bytes", context.published->quota.own});
@@ -212,7 +219,6 @@ void add_state_gauges(const storage::state& state, std::int64_t unix_seconds,
   gauges.push_back({"state.billable_service_instances", usage.billable});
   gauges.push_back({"state.services", usage.names});
   gauges.push_back({"state.sessions", state.catalog.records().sessions.size()});
-  gauges.push_back({"session_ttl.active", state.catalog.ttl_session_count()});
   gauges.push_back({"raft.applied_index", state.applied});
   for (auto& [kind, count] : usage.mesh_instances)
     gauges.push_back({"state.connect_instances", count, {{"kind", kind}}});
@@ -296,7 +302,8 @@ gauge_list collect_gauges(const agent_context& context,
     gauges.push_back({"xds.server.streams_waiting", load.waiting});
   }
   auto state = context.published->state.newest();
-  add_state_gauges(*state, context.unix_seconds(), gauges);
+  if (context.config().server) // a client agent has only its own records
+    add_state_gauges(*state, context.unix_seconds(), gauges);
   add_member_gauges(lan, gauges);
   add_server_gauges(context, gauges);
   add_runtime_gauges(context, gauges);

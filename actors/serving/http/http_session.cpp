@@ -232,7 +232,7 @@ void forward_to_server(http_session_ptr self, bool is_for_other_dc = false) {
   auto handle_reply = [=, &services](const remote_reply& reply) {
     if (!is_for_other_dc)
       note_server_response(services, reply);
-    if (reply.failure.code != errc::ok)
+    if (reply.failure.code != errc::ok || reply.status >= 500)
       services.measured->count(reply.failure.cause ==
                                        error_cause::agent_rate_limit
                                    ? "client.rpc.exceeded"
@@ -306,6 +306,8 @@ void execute_route(http_session_ptr self, http::routed&& routed,
     if (!services.access)
       local->token = http::token_of(*active.request);
   }
+  if (routed.placement.needs_server())
+    services.count_request(request_counter::own_rpc);
   active.stage = request_stage::executing{routed.placement.consults_leader};
   execute(active_handle(self), services, std::move(action),
           active.request->body);

@@ -78,7 +78,8 @@ void send_view_fetch(agent_cache_ptr self, view_output::fetch fetch) {
   auto& state = self->state;
   auto on_reply = [self, key = std::move(fetch.key),
                    ticket = fetch.request.ticket](const remote_reply& reply) {
-    if (reply.failure.code != errc::ok && !self->state.datacenters)
+    if ((reply.failure.code != errc::ok || reply.status >= 500) &&
+        !self->state.datacenters)
       self->state.metrics->count("client.rpc.failed", self->state.time->now());
     update_views(self, [&](view_table& table, instant now) {
       table.on_reply(key, ticket, reply, now);

@@ -10,7 +10,7 @@ groups:
           summary: "The agent {{ $labels.instance }} is not responding."
           action: "Check the service on that host: systemctl status praetor"
       - alert: PraetorNoLeader
-        expr: max(consul_raft_leader_known) < 1
+        expr: (max(consul_raft_leader_known) or vector(0)) < 1
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -26,7 +26,7 @@ groups:
           summary: "A server is unhealthy."
           action: "To find the server, run: praetor operator autopilot state"
       - alert: PraetorNoServerMayFail
-        expr: max(consul_autopilot_failure_tolerance) < 1
+        expr: min(consul_autopilot_failure_tolerance) < 1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -62,7 +62,7 @@ groups:
             Compare consul_raft_leader_dispatchLog (the disk) with
             consul_raft_leader_lastContact (the network).
       - alert: PraetorManyElections
-        expr: sum(increase(consul_raft_state_candidate[10m])) > 3
+        expr: sum(increase(consul_raft_state_leader[10m])) > 3
         labels: {severity: warning}
         annotations:
           summary: "There were more than three Raft elections in 10 minutes."

@@ -40,7 +40,7 @@ NUMBERS = [
           {"": "sum(consul_raft_leader_known)"}),
     Panel("Autopilot healthy", "none", {"": "min(consul_autopilot_healthy)"}),
     Panel("failure tolerance", "none",
-          {"": "max(consul_autopilot_failure_tolerance)"}),
+          {"": "min(consul_autopilot_failure_tolerance)"}),
     newest("state_service_instances"),
     newest("state_kv_entries"),
     newest("state_sessions"),
