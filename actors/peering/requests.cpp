@@ -155,7 +155,8 @@ void peering_manager::establish(peer& remote, const waiting_request& call) {
   remote.establishing = std::make_unique<establishment>(
       establishment{dialer, token->secret, previous, writes_ahead, call.reply,
                     io_.now() + establishment_timeout});
-  remote.establishing->record.secrets.active = make_uuid();
+  remote.establishing->record.secrets.active =
+      peering::next_stream_secret(dialer.secrets.active, make_uuid());
   remote.failures = 0;
   remote.next_dial = {};
   if (writes_ahead)

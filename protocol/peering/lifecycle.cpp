@@ -2,6 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/blake2b.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 
@@ -27,7 +28,21 @@ bool is_well_formed(const hello& greeting) {
          });
 }
 
+bool is_successor_of(const std::string& previous, const std::string& secret) {
+  return !previous.empty() &&
+         matches_secret(
+             next_stream_secret(previous, secret.substr(0, secret.find('.'))),
+             secret);
+}
+
 } // namespace
+
+std::string next_stream_secret(const std::string& previous,
+                               const std::string& random) {
+  return previous.empty()
+             ? random
+             : random + "." + to_hex(blake2b_256(random + previous));
+}
 
 // The dialer chooses the stream secret, so it can repeat an exchange whose
 // reply was lost. The previous secret works until the new one is first used.
@@ -44,6 +59,9 @@ result<model::peering> admit(model::peering record, const hello& greeting) {
       return fail(errc::denied, "invalid peering stream secret");
   } else if (matches_secret(secrets.establishment, greeting.token_secret)) {
     secrets.establishment.clear();
+    // The dialer falls back to that secret if it cannot store the new one.
+    if (is_successor_of(secrets.pending, greeting.stream_secret))
+      secrets.active = secrets.pending;
     secrets.pending = greeting.stream_secret;
     if (record.state != model::peering_state::active)
       record.state = model::peering_state::establishing;

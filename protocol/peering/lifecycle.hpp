@@ -11,6 +11,11 @@ namespace praetor::peering {
 /// that must be stored before the dialer is welcomed.
 result<model::peering> admit(model::peering record, const hello& greeting);
 
+/// A new secret that proves, without revealing it, which one the dialer has
+/// stored. To an acceptor of an earlier release it is an ordinary secret.
+std::string next_stream_secret(const std::string& previous,
+                               const std::string& random);
+
 /// The dialer's record for a token, without a new secret.
 model::peering with_token(model::peering record, const token& source);
 

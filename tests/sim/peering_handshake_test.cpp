@@ -32,7 +32,6 @@ struct world {
   cluster dialer{time};
   std::set<std::string> token_secrets; // all that were ever stored
   std::set<std::string> stream_secrets;
-  bool may_lock_out = false;
   int exported_port = 0;
 
   world() {
@@ -65,8 +64,8 @@ struct world {
     const auto& [token, pending, active] = record->secrets;
     token_secrets.insert(token);
     stream_secrets.insert({pending, active});
-    if (auto secret = secret_of(dialer); !may_lock_out && !secret.empty() &&
-                                         secret != pending && secret != active)
+    if (auto secret = secret_of(dialer);
+        !secret.empty() && secret != pending && secret != active)
       FAIL("the dialer is locked out");
   }
 
@@ -117,7 +116,7 @@ struct world {
       // A new token is valid, even if the exchange has to be repeated.
       REQUIRE(reply.failure().code != errc::denied);
       dialer.commit_late_proposal();
-      if (!secret_of(dialer).empty() && !may_lock_out)
+      if (!secret_of(dialer).empty())
         await_stream();
       return reply;
     });
@@ -221,8 +220,6 @@ TEST_CASE("no fault locks a dialer out while its secret is replaced") {
 
 TEST_CASE("a secret that was never used is replaced despite every fault") {
   sweep(false, [](world& peers) {
-    // The acceptor has one pending secret, which the second exchange revokes.
-    peers.may_lock_out = true;
     peers.establish();
     peers.establish();
   });
