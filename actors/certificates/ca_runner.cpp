@@ -6,6 +6,6 @@ namespace praetor::actors {
 
 ca_runner::ca_runner(std::string local_config_json)
     : providers_(std::make_shared<http::ca::providers>(
-          http::client::system_io(), std::move(local_config_json))) {}
+          http::client::keep_alive_io(), std::move(local_config_json))) {}
 
 } // namespace praetor::actors

@@ -16,6 +16,9 @@ constexpr std::size_t spare_handles_max = 64;
 // More than one agent has checks of. The rest is asked twice each time.
 constexpr std::size_t intricate_urls_max = 16'384;
 
+// Enough for a burst of logins. Checks leave no connection open.
+constexpr long idle_connections_max = 64;
+
 // What libcurl reads at once: a check keeps little of an answer.
 constexpr long transfer_buffer_bytes = 4096;
 
@@ -111,6 +114,17 @@ bool http_transfer::prepare(const tls_options& wanted) {
   set_file(CURLOPT_SSLCERT, rules().cert_file);
   set_file(CURLOPT_SSLKEY, rules().key_file);
   return true;
+}
+
+void http_transfer::reuse_connections() {
+  set(CURLOPT_FRESH_CONNECT, 0L);
+  set(CURLOPT_FORBID_REUSE, 0L);
+  set(CURLOPT_TCP_KEEPALIVE, 1L);
+  // libcurl compares this option, so a connection that was verified with one CA
+  // never serves a request that trusts another.
+  curl_blob authority{trust_.pem.data(), trust_.pem.size(), CURL_BLOB_COPY};
+  if (!trust_.pem.empty())
+    set(CURLOPT_CAINFO_BLOB, &authority);
 }
 
 void http_transfer::begin_transfer(const std::string& host,
@@ -237,6 +251,7 @@ bool http_prober::driver::make_multi() {
   curl().multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, &driver::on_timer_wanted);
   curl().multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
   curl().multi_setopt(multi_, CURLMOPT_PIPELINING, CURLPIPE_NOTHING);
+  curl().multi_setopt(multi_, CURLMOPT_MAXCONNECTS, idle_connections_max);
   return true;
 }
 

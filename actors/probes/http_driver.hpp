@@ -61,6 +61,8 @@ protected:
   bool accept_server_name(const std::string& name);
   /// Replaces the CAs of the rules.
   void trust_only(trust_source source) { trust_ = std::move(source); }
+  /// Call this after `trust_only`.
+  void reuse_connections();
   /// A failure ends the transfer when it begins.
   template <class Value>
   void set(CURLoption option, Value value) {

@@ -139,6 +139,8 @@ protected:
     set_callbacks();
     if (!options_.authority.empty())
       trust_only({.pem = options_.authority});
+    if (options_.reuses_connections)
+      reuse_connections();
     send();
   }
 
@@ -183,7 +185,7 @@ private:
       add("Accept: text/plain, text/*, */*");
     if (is_renamed() && !has_header("Host"))
       add("Host: " + host_header());
-    if (!has_header("Connection"))
+    if (!has_header("Connection") && !options_.reuses_connections)
       add("Connection: close");
     // What libcurl would add of its own for a body.
     if (!has_header("Content-Type"))

@@ -3,7 +3,7 @@
 // HTTP checks by libcurl, on a libuv loop: 2xx is passing, 429 is warning, all
 // else critical. And gRPC checks, which ask a server for its own word, and
 // Docker checks, which have the engine run something in a container. Each
-// request has a connection of its own.
+// check has a connection of its own.
 
 #include "actors/net/probe_rules.hpp"
 #include "actors/probes/probe.hpp"
@@ -33,6 +33,8 @@ struct http_probe_options {
   /// Whether HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply.
   bool uses_proxy = false;
   health::http_expectations expected = {};
+  /// Whether requests with the same `authority` share their connections.
+  bool reuses_connections = false;
 };
 
 struct grpc_probe_options {

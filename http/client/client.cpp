@@ -352,13 +352,22 @@ request client::write(std::string method, std::string path) const {
 }
 
 result<response> client::call(const request& what) const {
-  std::unique_ptr<CURL, void (*)(CURL*)> handle(curl().easy_init(),
-                                                curl().easy_cleanup);
+  connection_cache handle;
+  return call(what, handle);
+}
+
+result<response> client::call(const request& what,
+                              connection_cache& handle) const {
+  if (!handle)
+    handle.reset(curl().easy_init(), curl().easy_cleanup);
   if (!handle)
     return fail(errc::io,
                 "failed to initialize the HTTP client: out of memory");
   char detail[CURL_ERROR_SIZE] = {};
   transfer t;
+  // The options point into this stack frame.
+  const std::unique_ptr<CURL, void (*)(CURL*)> options(handle.get(),
+                                                       curl().easy_reset);
   t.what = &what;
   t.handle = handle.get();
   set_request(handle.get(), t, detail);

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -56,6 +57,10 @@ struct response {
   std::map<std::string, std::string> headers; // names in lower case
 };
 
+/// A libcurl handle with the connections that earlier calls have left open.
+/// libcurl reuses one only for the same host, CAs and client certificate.
+using connection_cache = std::shared_ptr<void>;
+
 class client {
 public:
   explicit client(settings how) : how_(std::move(how)) {}
@@ -64,6 +69,7 @@ public:
 
   /// Any answer counts as success, whatever its status.
   result<response> call(const request& what) const;
+  result<response> call(const request& what, connection_cache& handle) const;
 
   /// As call, but a status other than 200 is the error
   /// "Unexpected response code: N (BODY)".

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include <ctime>
+#include <mutex>
 
 namespace praetor::http::client {
 namespace {
@@ -19,7 +20,8 @@ constexpr std::size_t external_response_bytes_max = std::size_t{32} << 20;
 constexpr off_t credential_file_bytes_max = off_t{5} << 20;
 constexpr std::size_t quoted_response_bytes_max = 400;
 
-result<response> send_external(const external_request& call) {
+result<response> send_external(const external_request& call,
+                               connection_cache& connections) {
   auto url = split_url(call.url);
   if (!url)
     return url.failure();
@@ -44,7 +46,7 @@ result<response> send_external(const external_request& call) {
       return bad_input("the value for header " + name + " has a line break");
     message.headers.emplace_back(name).append(": ").append(value);
   }
-  return client(std::move(connection)).call(message);
+  return client(std::move(connection)).call(message, connections);
 }
 
 // A pipe or a device could block the thread or exhaust the memory.
@@ -81,11 +83,38 @@ external_io::fetch_json(const external_request& call) const {
 }
 
 external_io system_io() {
-  return {send_external, read_credential_file,
+  auto send = [](const external_request& call) {
+    connection_cache connections;
+    return send_external(call, connections);
+  };
+  return {send, read_credential_file,
           [](const std::string& name) {
             return process_environment()(name).value_or("");
           },
           [] { return static_cast<std::int64_t>(std::time(nullptr)); }};
+}
+
+external_io keep_alive_io() {
+  struct idle_connections {
+    std::mutex mutex;
+    connection_cache cache;
+
+    connection_cache exchange(connection_cache next) {
+      const std::scoped_lock lock(mutex);
+      return std::exchange(cache, std::move(next));
+    }
+  };
+  auto io = system_io();
+  io.send = [idle = std::make_shared<idle_connections>()](
+                const external_request& call) {
+    auto connections = idle->exchange(nullptr);
+    auto reply = send_external(call, connections);
+    // After a timeout, libcurl would use a dead HTTP/2 connection again.
+    if (reply)
+      idle->exchange(std::move(connections));
+    return reply;
+  };
+  return io;
 }
 
 result<url_parts> split_url(std::string_view url) {

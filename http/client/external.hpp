@@ -47,6 +47,8 @@ struct external_io {
 };
 
 external_io system_io();
+/// The same, but consecutive requests share their connections.
+external_io keep_alive_io();
 
 struct url_parts {
   std::string scheme; // "http" or "https"
