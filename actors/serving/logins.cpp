@@ -3,6 +3,7 @@
 
 #include "actors/serving/logins.hpp"
 
+#include "actors/base/log_line.hpp"
 #include "actors/serving/api_caller.hpp"
 #include "actors/serving/oidc_logins.hpp"
 #include "http/auth/method_config.hpp"
@@ -32,6 +33,26 @@ void reject_credentials(const open_request& to, const error& cause) {
   if (cause.code != errc::unavailable)
     response->headers.push_back({http::grpc::bad_credentials_header, "true"});
   to.answer(response);
+}
+
+// Clients match the text of this rejection, so only the log has the name.
+void log_missing_bindings(const model::acl_token_put& put,
+                          const storage::acl_table& table) {
+  std::string missing;
+  for (const auto& link : put.roles) {
+    if (table.role_named(link.name))
+      return;
+    missing = "role=" + link.name;
+  }
+  for (const auto& link : put.policies) {
+    if (table.policy_named(link.name))
+      return;
+    missing = "policy=" + link.name;
+  }
+  if (!missing.empty() && put.token.grants == model::acl_grants())
+    log::warn("agent.server.acl: rejecting a login, because its binding rule "
+              "names a record that does not exist: method={} {}",
+              put.token.auth_method, missing);
 }
 
 } // namespace
@@ -73,9 +94,11 @@ login_write(const open_request& to, const serving_parts& with,
     return write;
   // Binding rules may name policies that do not exist.
   auto& change = std::get<model::acl_change>(write->command).what;
-  std::erase_if(
-      std::get<model::acl_token_put>(change).policies,
-      [&](auto& link) { return !newest->acl.policy_named(link.name); });
+  auto& put = std::get<model::acl_token_put>(change);
+  log_missing_bindings(put, newest->acl);
+  std::erase_if(put.policies, [&](auto& link) {
+    return !newest->acl.policy_named(link.name);
+  });
   return write;
 }
 

@@ -99,6 +99,13 @@ private:
       report("discovery", response.refresh_failure);
     if (!request_.oidc->is_callback)
       return respond_with_url(*provider);
+    if (provider->sends_issuer && request_.oidc->issuer.empty() &&
+        !settings_.allows_missing_issuer)
+      return refuse(to_,
+                    permission_denied(
+                        "the callback has no Issuer, although the provider "
+                        "announces the iss parameter (RFC 9207); for a client "
+                        "that cannot pass it on, set OIDCAllowMissingIssuer"));
     auto exchange = std::make_shared<http::oidc_exchange>(
         settings_, *std::move(provider), login_, request_.oidc->code,
         request_.now);

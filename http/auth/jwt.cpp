@@ -1,25 +1,23 @@
 #include "http/auth/jwt.hpp"
 
 #include "http/auth/jwt_signature.hpp"
+#include "http/auth/jwt_times.hpp"
 #include "http/auth/method_config.hpp"
 #include "http/json/base64.hpp"
+#include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/pki/certificates.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 
 namespace praetor::http {
 namespace {
 
 namespace bj = boost::json;
-using namespace std::chrono_literals;
-
-constexpr span default_leeway = 150s;
-constexpr span default_skew = 60s;
 
 error refuse(std::string text) {
   return fail(errc::bad_input, std::move(text));
@@ -202,6 +200,8 @@ result<parsed_token> parse_token(std::string_view text) {
     return fail(errc::too_large, "the JWT has " + std::to_string(text.size()) +
                                      " bytes; the limit is " +
                                      std::to_string(jwt_bytes_max));
+  if (std::ranges::count(text, '.') == 4)
+    return refuse("the token has five parts: encrypted JWTs are not supported");
   auto first = text.find('.');
   auto second = first == text.npos ? text.npos : text.find('.', first + 1);
   if (second == text.npos || text.find('.', second + 1) != text.npos)
@@ -241,53 +241,22 @@ bool is_signed(const jwt_settings& by, const parsed_token& token) {
   });
 }
 
-// Seconds since 1970 as nanoseconds; 0 when the claim is not there.
-wall_ns time_claim(const bj::value& claims, const char* name) {
-  constexpr double seconds_max = 9e9;
-  auto* found = claims.get_object().if_contains(name);
-  if (!found || !found->is_number())
-    return 0;
-  auto seconds = found->to_number<double>();
-  if (!(std::abs(seconds) <= seconds_max))
-    return 0;
-  return static_cast<wall_ns>(seconds) * 1'000'000'000;
-}
-
-// Sums of a claim and a configured leeway may exceed 64 bits.
-using wide_ns = __int128_t;
-
-wide_ns leeway(span given, span usual) {
-  if (given == span{})
-    return usual.count();
-  return std::max(given, span{}).count();
-}
-
-// Returns the fault of the token's times, or nothing. Missing times are derived
-// from the others.
-std::string time_fault(const jwt_settings& by, const bj::value& claims,
-                       wall_ns now) {
-  constexpr const char* failed = "square/go-jose/jwt: validation failed, ";
-  wide_ns issued = time_claim(claims, "iat");
-  wide_ns begins = time_claim(claims, "nbf");
-  wide_ns ends = time_claim(claims, "exp");
-  if (issued == 0 && begins == 0 && ends == 0)
-    return "no issue time, notbefore, or expiration time encoded in token";
-  if (ends == 0)
-    ends =
-        std::max(issued, begins) + leeway(by.expiration_leeway, default_leeway);
-  if (begins == 0)
-    begins = issued != 0 ? issued
-                         : ends - leeway(by.not_before_leeway, default_leeway);
-  auto skew = leeway(by.skew_leeway, default_skew);
-  std::string invalid = "error validating claims: ";
-  if (now + skew < begins)
-    return invalid + failed + "token not valid yet (nbf)";
-  if (now - skew > ends)
-    return invalid + failed + "token is expired (exp)";
-  if (now + skew < issued)
-    return invalid + "square/go-jose/jwt: validation field, token issued in "
-                     "the future (iat)";
-  return {};
+// The cause of a failed verification, unless it is the signature itself.
+std::string signature_hint(const jwt_settings& by, const parsed_token& token) {
+  constexpr std::size_t quoted_bytes_max = 128;
+  auto algorithm = ": the token's algorithm " +
+                   model::quoted(token.algorithm.substr(0, quoted_bytes_max));
+  if (!is_signature_algorithm(token.algorithm))
+    return algorithm + " is not supported; JWTSupportedAlgs takes only "
+                       "public-key algorithms";
+  if (!by.algorithms.empty() &&
+      std::ranges::count(by.algorithms, token.algorithm) == 0)
+    return algorithm + " is not in JWTSupportedAlgs (" +
+           join_with(by.algorithms, ", ") + ")";
+  if (!by.keys.empty())
+    return {};
+  return ": the provider publishes no usable key with the token's kid " +
+         model::quoted(token.key.substr(0, quoted_bytes_max));
 }
 
 std::string party_fault(const jwt_settings& by, const bj::value& claims) {
@@ -332,6 +301,27 @@ const bj::value* find_claim(const bj::value& claims, std::string_view name) {
   return claims.find_pointer(name, none);
 }
 
+// A provider can replace a claim by a reference (OpenID Connect Core 5.6.2).
+// Entra ID does so for more than 200 groups, or sets "hasgroups" instead.
+void note_if_withheld(const bj::value& claims, const std::string& claim,
+                      const std::string& field, model::acl_identity& identity) {
+  if (const auto* found = find_claim(claims, claim);
+      found && !is_zero_value(*found))
+    return;
+  const auto root =
+      claim.starts_with('/') ? claim.substr(0, claim.find('/', 1)) : claim;
+  const auto& references = member_of(claims, "_claim_names");
+  const bool is_referenced =
+      references.is_object() && find_claim(references, root);
+  if (is_referenced || ((root == "groups" || root == "/groups") &&
+                        scalar_text(member_of(claims, "hasgroups")) == "true"))
+    identity.unknown_fields[field] =
+        "the provider has withheld the claim " + model::quoted(claim) +
+        (is_referenced ? " (_claim_names)" : " (hasgroups)") +
+        ", as for a user in too many groups; configure it to send the claim in "
+        "the token";
+}
+
 } // namespace
 
 result<jwt_settings> read_jwt_settings(std::string_view config_json) {
@@ -347,6 +337,7 @@ result<model::acl_identity> map_claims(const jwt_settings& by,
                                        const bj::value& claims) {
   model::acl_identity out;
   for (auto& [claim, name] : by.claims) {
+    note_if_withheld(claims, claim, "value." + name, out);
     auto* found = find_claim(claims, claim);
     if (!found || found->is_null()) {
       out.absent_values.push_back(name);
@@ -361,6 +352,7 @@ result<model::acl_identity> map_claims(const jwt_settings& by,
     out.values[name] = *text;
   }
   for (auto& [claim, name] : by.list_claims) {
+    note_if_withheld(claims, claim, "list." + name, out);
     auto* found = find_claim(claims, claim);
     if (!found || found->is_null())
       continue;
@@ -369,6 +361,10 @@ result<model::acl_identity> map_claims(const jwt_settings& by,
       for (auto& one : *all)
         if (auto text = scalar_text(one))
           list.push_back(*text);
+        else if (!one.is_null())
+          out.unknown_fields["list." + name] =
+              "the claim " + model::quoted(claim) +
+              " has an item that is not a string";
     } else if (auto text = scalar_text(*found)) {
       list.push_back(*text);
     } else {
@@ -403,10 +399,10 @@ result<model::acl_identity> check_jwt(const jwt_settings& by,
   if (!parsed)
     return fail(parsed.failure().code, words.malformed + parsed.failure().text);
   if (!is_signed(by, *parsed))
-    return refuse(words.unsigned_by_any);
+    return refuse(words.unsigned_by_any + signature_hint(by, *parsed));
   if (auto fault = party_fault(by, parsed->claims); !fault.empty())
     return refuse(fault);
-  if (auto fault = time_fault(by, parsed->claims, now); !fault.empty())
+  if (auto fault = jwt_time_fault(by, parsed->claims, now); !fault.empty())
     return refuse(fault);
   return map_claims(by, parsed->claims);
 }

@@ -35,6 +35,7 @@ struct jwt_settings {
   span expiration_leeway{};
   span not_before_leeway{};
   span skew_leeway{};
+  bool is_for_sign_on = false; // of an auth method of type "oidc"
 };
 
 /// Reads a method's configuration. Settings that praetor lacks are errors, too.

@@ -117,6 +117,11 @@ public:
     if (!outcome && got.is_cached && !has_valid_signature(by_, token_) &&
         keys_.refetch())
       return check_step(keys_.asked());
+    if (!outcome && !got.refresh_failure.empty() &&
+        !has_valid_signature(by_, token_))
+      return key_fault("error verifying token: no cached key matches the "
+                       "signature, and fetching keys failed: " +
+                       got.refresh_failure);
     return outcome;
   }
 

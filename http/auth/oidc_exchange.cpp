@@ -32,6 +32,8 @@ std::string oauth_failure(const api_answer& response) {
   if (!response.failure.empty())
     return response.failure;
   auto text = "status " + std::to_string(response.status);
+  if (response.status == 200 && !oauth_body(response).is_object())
+    return "the response is not a JSON object";
   auto code = text_of(oauth_body(response), "error");
   return std::ranges::count(codes, code) == 0 ? text : text + " (" + code + ")";
 }
@@ -63,6 +65,9 @@ error id_token_error(const std::string& cause) {
 // What an ID token needs beyond a valid JWT.
 status check_id_claims(const boost::json::value& claims,
                        const std::string& client_id, const std::string& nonce) {
+  if (member_of(claims, "nonce").is_null())
+    return permission_denied(
+        "Token verification failed: the ID token has no nonce claim");
   if (text_of(claims, "nonce") != nonce)
     return permission_denied(
         "Token verification failed: Invalid ID token nonce");
@@ -110,9 +115,10 @@ result<check_step> oidc_exchange::on_tokens(const api_answer& response) {
     provider_.needs_secret_in_body = true;
     return begin();
   }
-  if (response.status != 200)
-    return code_exchange_error(response);
   auto tokens = oauth_body(response);
+  if (response.status != 200 || !tokens.is_object() ||
+      !text_of(tokens, "error").empty())
+    return code_exchange_error(response);
   auto id_token = text_of(tokens, "id_token");
   // A user can cause this by removing the scope "openid" from the URL.
   if (id_token.empty())
@@ -158,6 +164,12 @@ result<check_step> oidc_exchange::on_userinfo(const api_answer& response) {
         !equals_ignoring_case(text_of(userinfo, "email"),
                               text_of(claims_, "email")))
       claims_.get_object()["email_verified"] = false;
+    // A claim that the ID token withholds stays unknown unless it is here.
+    auto references = fields_of(member_of(claims_, "_claim_names"));
+    for (const auto& entry : fields_of(member_of(userinfo, "_claim_names")))
+      references[entry.key()] = entry.value();
+    if (!references.empty())
+      userinfo.get_object()["_claim_names"] = references;
     for (const auto& claim : fields_of(userinfo))
       if (!claim.value().is_null() &&
           std::ranges::count(signed_claims, std::string_view(claim.key())) == 0)

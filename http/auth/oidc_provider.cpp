@@ -90,12 +90,13 @@ result<oidc_provider> read_oidc_provider(const oidc_settings& settings,
   }
   auto methods =
       strings_of(member_of(*document, "token_endpoint_auth_methods_supported"));
-  return oidc_provider{text_of(*document, "authorization_endpoint"),
-                       text_of(*document, "token_endpoint"),
-                       text_of(*document, "userinfo_endpoint"),
-                       !methods.empty() &&
-                           std::ranges::count(methods, "client_secret_basic") ==
-                               0};
+  return oidc_provider{
+      text_of(*document, "authorization_endpoint"),
+      text_of(*document, "token_endpoint"),
+      text_of(*document, "userinfo_endpoint"),
+      !methods.empty() &&
+          std::ranges::count(methods, "client_secret_basic") == 0,
+      truth_of(*document, "authorization_response_iss_parameter_supported")};
 }
 
 std::string authorization_url(const oidc_settings& settings,

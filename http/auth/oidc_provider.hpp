@@ -13,6 +13,7 @@ struct oidc_provider {
   std::string token_endpoint;
   std::string userinfo_endpoint; // optional
   bool needs_secret_in_body = false;
+  bool sends_issuer = false; // in its redirects, as in RFC 9207
 };
 
 /// Reads the response to `discovery_request`.

@@ -4,6 +4,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
 #include <algorithm>
@@ -92,11 +93,27 @@ bool read_client_assertion(oidc_setting& setting, oidc_settings& out) {
   return true;
 }
 
+bool read_leeway(oidc_setting& setting, boost::json::object& shared) {
+  if (!setting.is("ExpirationLeeway") && !setting.is("NotBeforeLeeway") &&
+      !setting.is("ClockSkewLeeway"))
+    return false;
+  if (is_zero_value(setting.value))
+    return true;
+  const auto text = scalar_text(setting.value).value_or("");
+  auto length = parse_duration(text);
+  if (!length)
+    length = parse_duration(text + "ns");
+  setting.require(static_cast<bool>(length),
+                  "a duration or a number of nanoseconds");
+  if (length)
+    shared[setting.name] = length->count();
+  return true;
+}
+
 // Collects the settings that are those of the type "jwt".
 bool read_shared_setting(oidc_setting& setting, boost::json::object& shared) {
   for (const char* name :
-       {"JWKSURL", "JWKSCACert", "JWTValidationPubKeys", "BoundIssuer",
-        "ExpirationLeeway", "NotBeforeLeeway", "ClockSkewLeeway"})
+       {"JWKSURL", "JWKSCACert", "JWTValidationPubKeys", "BoundIssuer"})
     if (setting.is(name)) {
       if (!is_zero_value(setting.value))
         setting.problem =
@@ -147,16 +164,18 @@ result<oidc_settings> read_oidc_settings(std::string_view config_json) {
   boost::json::object shared;
   auto read = [&](std::string_view name, const boost::json::value& value) {
     oidc_setting setting{name, value};
-    bool is_known = setting.read("OIDCDiscoveryURL", out.jwt.url) ||
-                    setting.read("OIDCClientID", out.client_id) ||
-                    setting.read("OIDCClientSecret", out.client_secret) ||
-                    setting.read("OIDCClientUsePKCE", out.uses_pkce) ||
-                    setting.read("OIDCScopes", out.scopes) ||
-                    setting.read("OIDCACRValues", out.acr_values) ||
-                    setting.read("AllowedRedirectURIs", out.redirect_uris) ||
-                    setting.read("VerboseOIDCLogging", out.logs_claims) ||
-                    read_client_assertion(setting, out) ||
-                    read_shared_setting(setting, shared);
+    bool is_known =
+        setting.read("OIDCDiscoveryURL", out.jwt.url) ||
+        setting.read("OIDCClientID", out.client_id) ||
+        setting.read("OIDCClientSecret", out.client_secret) ||
+        setting.read("OIDCClientUsePKCE", out.uses_pkce) ||
+        setting.read("OIDCScopes", out.scopes) ||
+        setting.read("OIDCACRValues", out.acr_values) ||
+        setting.read("AllowedRedirectURIs", out.redirect_uris) ||
+        setting.read("VerboseOIDCLogging", out.logs_claims) ||
+        setting.read("OIDCAllowMissingIssuer", out.allows_missing_issuer) ||
+        read_leeway(setting, shared) || read_client_assertion(setting, out) ||
+        read_shared_setting(setting, shared);
     return is_known ? std::optional(setting.problem) : std::nullopt;
   };
   if (auto ok = read_method_config(config_json, read); !ok)
@@ -168,6 +187,7 @@ result<oidc_settings> read_oidc_settings(std::string_view config_json) {
   if (!jwt)
     return jwt.failure();
   out.jwt = *std::move(jwt);
+  out.jwt.is_for_sign_on = true;
   return out;
 }
 

@@ -17,6 +17,7 @@ struct oidc_settings {
   std::vector<std::string> redirect_uris;
   bool uses_pkce = true;
   bool logs_claims = false;
+  bool allows_missing_issuer = false; // Consul's clients cannot send it
 };
 
 /// Errors name the setting, and never contain a secret.

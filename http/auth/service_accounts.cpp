@@ -63,6 +63,9 @@ result<bj::value> read_answer(const api_call& asked, const api_answer& got) {
   if (got.status / 100 == 2 && value && value->is_object())
     return *std::move(value);
   auto message = value ? text_under(*value, "/message") : std::string();
+  if (got.status == 401)
+    return failed("Unauthorized: the Kubernetes API rejects the auth method's "
+                  "ServiceAccountJWT");
   if (!message.empty())
     return fail(errc::bad_input, std::move(message));
   return failed(got.status / 100 == 2

@@ -1,6 +1,7 @@
 #include "protocol/model/acl/acl_binding.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/hcl/hcl.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/filter/filter_fields.hpp"
@@ -112,6 +113,20 @@ bool matches(const selector& by, const acl_identity& who) {
   });
 }
 
+error unknown_claim_error(const std::string& field, const std::string& reason) {
+  return permission_denied("a rule depends on " + field +
+                           ", which is unknown: " + reason);
+}
+
+status check_claims_are_known(const selector& by, const acl_identity& who) {
+  for (const auto& [field, reason] : who.unknown_fields)
+    for (const auto& path : by.paths)
+      if (path.size() == 1 ? field.starts_with(path[0])
+                           : field == path[0] + "." + path[1])
+        return unknown_claim_error(field, reason);
+  return {};
+}
+
 status selector_status(std::string_view text, const acl_identity* who,
                        pattern_compiler compile) {
   pattern_budget patterns(compile);
@@ -130,6 +145,9 @@ result<std::string> name_for(const std::string& pattern,
   auto parsed = interpolation::parse(pattern);
   if (!parsed)
     return parsed.failure();
+  for (const auto& [field, reason] : who.unknown_fields)
+    if (pattern.find(field) != pattern.npos)
+      return unknown_claim_error(field, reason);
   interpolation_scope scope;
   std::string root = who.is_service_account ? account_root : "value";
   root += '.';
@@ -217,6 +235,8 @@ result<bool> matches_selector(std::string_view expression,
   auto parsed = parse_selector(expression, &identity, patterns);
   if (!parsed)
     return parsed.failure();
+  if (auto known = check_claims_are_known(*parsed, identity); !known)
+    return known.failure();
   return matches(*parsed, identity);
 }
 
@@ -286,6 +306,8 @@ result<bound_rights> bind(const std::vector<acl_binding_rule_ptr>& rules,
     auto by = parse_selector(rule->selector, &who, patterns);
     if (patterns.is_exceeded())
       return by.failure();
+    if (auto known = by ? check_claims_are_known(*by, who) : status(); !known)
+      return known.failure();
     if (!by || !matches(*by, who))
       continue; // an invalid selector matches nobody
     auto& type = rule->bind_type;

@@ -21,6 +21,9 @@ struct acl_identity {
   /// Mapped names whose claim the login lacks. Selectors do not see them; bind
   /// names interpolate them as empty strings, as in Consul.
   std::vector<std::string> absent_values;
+  /// Fields such as "list.groups" whose content is unknown, with the reason. A
+  /// rule that uses one fails the login, since it might exclude the user.
+  std::map<std::string, std::string> unknown_fields = {};
 };
 
 /// An identity with all names that the method can provide, and no values.

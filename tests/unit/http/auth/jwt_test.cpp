@@ -86,7 +86,8 @@ TEST_CASE("keys sign as their kind does") {
   CHECK(fault(by, by_pss, second(1950)) == "");
   by.algorithms = {"RS256"};
   CHECK(fault(by, by_ec, second(1000)) ==
-        "no known key successfully validated the token signature");
+        "no known key successfully validated the token signature: the token's "
+        "algorithm \"ES256\" is not in JWTSupportedAlgs (RS256)");
   CHECK_FALSE(verify_signature(rsa_key, "HS256", "a", "b"));
   CHECK_FALSE(verify_signature(rsa_key, "none", "a", ""));
   CHECK_FALSE(verify_signature(ec_key, "RS256", "a", "b"));
@@ -103,12 +104,15 @@ TEST_CASE("a token that was changed is nobody's") {
 TEST_CASE("a token holds from its beginning to its end, and a little more") {
   std::string invalid =
       "error validating claims: square/go-jose/jwt: validation failed, ";
+  std::string margin = ": by 61s on the server's clock, and the leeway is 60s "
+                       "(see ClockSkewLeeway)";
   auto by = settings();
   CHECK(fault(by, by_rsa, second(941)) == "");
   CHECK(fault(by, by_rsa, second(939)) ==
-        invalid + "token not valid yet (nbf)");
+        invalid + "token not valid yet (nbf)" + margin);
   CHECK(fault(by, by_rsa, second(2059)) == "");
-  CHECK(fault(by, by_rsa, second(2061)) == invalid + "token is expired (exp)");
+  CHECK(fault(by, by_rsa, second(2061)) ==
+        invalid + "token is expired (exp)" + margin);
   by.issuer = "z";
   CHECK(fault(by, by_rsa, second(1500)) ==
         invalid + "invalid issuer claim (iss)");
@@ -200,7 +204,8 @@ TEST_CASE("the keys at a URL decide on a token") {
   step = make_jwt_check(by, by_rsa, 0)->on_answer({200, R"({"keys":[]})"});
   REQUIRE_FALSE(step);
   CHECK(step.failure().text ==
-        "error verifying token: failed to verify id token signature");
+        "error verifying token: failed to verify id token signature: the "
+        "provider publishes no usable key with the token's kid \"\"");
 }
 
 } // namespace jwt_test
