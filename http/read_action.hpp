@@ -24,6 +24,7 @@ enum class read_form : std::uint8_t {
   topology,          // who calls whom in the mesh
   imported_services, // of all peerings
   with_user,         // a global token with its user
+  with_datacenters,  // tokens with the secondary that they are local to
 };
 
 /// A read of the replicated state. `cache_key` names the answer: equal keys

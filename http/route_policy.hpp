@@ -70,7 +70,7 @@ enum class trait : std::uint8_t {
   checks_method,    // the handler rejects methods and answers OPTIONS itself
   checks_body_size, // the handler rejects an oversized body itself
   node_command,     // a server may have any agent execute it
-  in_primary,       // is forwarded to the primary datacenter
+  acl_home,         // runs in the datacenter that stores its ACL records
   needs_acls,       // responds with 401 if ACLs are disabled
   needs_ui,         // exists only if the web UI is enabled
 };

@@ -122,6 +122,9 @@ result<model::rights> access_control::rights_of(const std::string& secret,
   entry.version = version;
   entry.expires = rules->expires;
   entry.records = {state.acl, secret};
+  auto token = state.acl.token_of_secret(secret);
+  entry.is_own = token && is_own_token(*token);
+  entry.is_told = false;
   entry.rules =
       rules_.pool->compile(*std::move(rules), rules_.allows_by_default);
   entry.who = token_rights(*entry.rules, secret, accessor_of(secret, state));
@@ -222,6 +225,13 @@ void access_control::learn(const std::string& secret,
                            std::string user) {
   PRAETOR_ASSERT(rules_.asks_others);
   bool is_down = !rules && rules.failure().code != errc::denied;
+  // Otherwise client agents would extend the cache of a revoked local token for
+  // as long as the primary is down.
+  if (const auto* entry = find(secret);
+      is_down && !(entry && entry->is_told) && rules_.has_all_tokens()) {
+    learn(secret, token_not_found());
+    return doubt(secret);
+  }
   if (is_down && find(secret) && rules_.while_down == down_policy::extend_cache)
     return; // and ask again the next time
   auto& made = insert(secret);

@@ -108,6 +108,8 @@ struct access_rules {
   /// Whether the state has a copy of that token: then nobody is asked about
   /// it. Empty: there are no copies.
   std::function<bool(const std::string& secret)> has_copy;
+  /// Whether this secondary has its own tokens and a replica of all others.
+  std::function<bool()> has_all_tokens = [] { return false; };
   /// Makes the command that gives a new cluster its first records. Empty: other
   /// nodes keep them.
   std::function<model::acl_begin()> first_records;
@@ -173,7 +175,9 @@ public:
   void doubt(const std::string& secret);
   /// Whether the state says what the token allows.
   bool is_known_here(const std::string& secret) const {
-    return !rules_.asks_others || (rules_.has_copy && rules_.has_copy(secret));
+    return !rules_.asks_others ||
+           (rules_.has_copy &&
+            (rules_.has_copy(secret) || was_own_token(secret)));
   }
   /// The rules as others said them last.
   result<std::string> told_rules(const std::string& secret) const;
@@ -201,6 +205,7 @@ private:
     std::string accessor;               // the same
     std::string user;                   // the same
     bool is_told = false;               // the response had rules
+    bool is_own = false;                // see `model::is_own_token`
     std::string unparsed_rules;         // those, if they have an error
     std::optional<instant> valid_until; // of a token that expires
     result<model::rights> who = model::rights();
@@ -210,6 +215,10 @@ private:
   const known* find(const std::string& secret) const;
   known* find(const std::string& secret);
   void evict();
+  bool was_own_token(const std::string& secret) const {
+    const auto* entry = find(secret);
+    return entry != nullptr && entry->is_own;
+  }
   known& insert(const std::string& secret);
   bool has_expired(const known& entry) const {
     return entry.valid_until && *entry.valid_until <= time_->now();

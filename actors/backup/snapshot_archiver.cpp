@@ -190,6 +190,9 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
     return "agent CA requires the enrollment";
   if (lacks(feature_id::client_limits) && archived.client_limits)
     return "rate limits require the client-limits";
+  if (lacks(feature_id::local_logins) &&
+      archived.acl.login_home() != model::login_home::undecided)
+    return "ACLs of a secondary datacenter require the local-logins";
   return {};
 }
 

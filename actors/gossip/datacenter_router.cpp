@@ -3,6 +3,7 @@
 
 #include "actors/gossip/datacenter_router.hpp"
 
+#include "actors/acl/local_tokens.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
@@ -232,18 +233,17 @@ cluster_client_actor way_to(const datacenter_router_state& state,
   return found->second.cluster;
 }
 
-caf::typed_response_promise<remote_reply> call(datacenter_router_ptr self,
-                                               const std::string& datacenter,
-                                               remote_request what) {
+void send_to_datacenter(datacenter_router_ptr self,
+                        const std::string& datacenter, remote_request what,
+                        const local_token_filter::reply_handler& done) {
   auto& state = self->state;
   std::erase_if(what.headers, [](auto& header) {
     return header.name == http::datacenter_header;
   });
   what.headers.push_back({http::datacenter_header, state.datacenter});
-  auto promise = self->make_response_promise<remote_reply>();
-  auto finish = [=, ticket = what.ticket](remote_reply given) mutable {
+  auto finish = [=, ticket = what.ticket](const remote_reply& given) {
     self->state.asked.erase(ticket);
-    promise.deliver(std::move(given));
+    done(given);
   };
   auto refuse = [finish](error why) mutable {
     remote_reply refused;
@@ -251,22 +251,37 @@ caf::typed_response_promise<remote_reply> call(datacenter_router_ptr self,
     finish(std::move(refused));
   };
   auto way = way_to(state, datacenter);
-  if (!way) {
-    refuse(no_path());
-    return promise;
-  }
+  if (!way)
+    return refuse(no_path());
   state.asked[what.ticket] = way;
   request(self, way, at::call::value, std::move(what))
       .then([finish](const remote_reply& given) mutable { finish(given); },
             [=](caf::error& why) mutable {
               refuse(fail(errc::internal, self->system().render(why)));
             });
+}
+
+local_token_filter token_filter_of(datacenter_router_ptr self) {
+  const auto& state = self->state;
+  return {state.readers.get(), state.datacenter, state.acl_primary,
+          std::bind_front(send_to_datacenter, self)};
+}
+
+caf::typed_response_promise<remote_reply> call(datacenter_router_ptr self,
+                                               const std::string& datacenter,
+                                               remote_request what) {
+  auto promise = self->make_response_promise<remote_reply>();
+  token_filter_of(self).forward(
+      datacenter, std::move(what),
+      [promise](const remote_reply& reply) mutable { promise.deliver(reply); });
   return promise;
 }
 
 caf::typed_response_promise<remote_packet>
 resolve(datacenter_router_ptr self, const std::string& datacenter,
-        const remote_question& what) {
+        remote_question what) {
+  if (token_filter_of(self).is_local(what.token))
+    what.token.clear();
   auto promise = self->make_response_promise<remote_packet>();
   auto finish = [promise](const remote_packet& given) mutable {
     promise.deliver(given);

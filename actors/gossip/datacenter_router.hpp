@@ -16,6 +16,7 @@ inline constexpr std::size_t datacenters_max = 256;
 struct datacenter_router_parts {
   datacenter_router_parts() = default;
   std::string datacenter;     // ours
+  std::string acl_primary;    // empty unless this is a secondary with ACLs
   gossip_prober_actor wan;    // the pool of all datacenters' servers
   gossip_prober_actor lan;    // our own pool, whose servers join the WAN
   pool_join wanted;           // WAN addresses to join

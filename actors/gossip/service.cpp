@@ -346,6 +346,8 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
                                    core.cluster, core.readers, carrier, &on});
   auto parts = std::make_shared<datacenter_router_parts>();
   parts->datacenter = config.datacenter;
+  if (config.acl.enabled && config.primary_datacenter != config.datacenter)
+    parts->acl_primary = config.primary_datacenter;
   parts->wan = wan;
   parts->lan = lan;
   parts->is_enrolled = config.tls.enrollment.is_applied;

@@ -52,6 +52,9 @@ void follow_upgrade(member_reconciler_ptr self) {
     const bool is_in_use =
         id == gossip::feature_id::enrollment && newest->enrollment;
     const auto use = use_of(feature, servers, has_way_back);
+    if (id == gossip::feature_id::local_logins)
+      state.readers->gossip.set_predates_local_logins(use.from >
+                                                      gossip::known_ever);
     state.readers->gossip.set_allowed(id, is_in_use ? use.without.empty()
                                                     : use.is_on(now));
   }

@@ -5,6 +5,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/leader/acl_copies.hpp"
+#include "actors/leader/login_inheritance.hpp"
 #include "actors/messages/replication_job.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/api_client.hpp"
@@ -41,7 +42,7 @@ constexpr record_kind kinds[] = {
      "replication-acl-policies", 16},
     {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles",
      "replication-acl-roles", 64},
-    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID", "acl-tokens",
+    {"/v1/acl/tokens?datacenters", "/v1/acl/token/", "AccessorID", "acl-tokens",
      "replication-acl-tokens", 64}};
 
 constexpr job_kind skipped_acls_job{
@@ -64,8 +65,7 @@ std::string known_hash(const storage::acl_table& ours, std::size_t which,
                            : hash_of(ours.token(id));
 }
 
-// Records here that the primary has no more. Local tokens are of no concern to
-// it.
+// Replicas of records that the primary no longer has.
 changes gone(const storage::acl_table& ours, std::size_t which,
              const std::set<std::string>& theirs) {
   using remove = model::acl_remove;
@@ -83,7 +83,7 @@ changes gone(const storage::acl_table& ours, std::size_t which,
   for (auto& one : here.roles)
     look(remove::kind::role, one->id);
   for (auto& one : here.tokens)
-    if (!one->local && one->accessor != model::anonymous_token_id)
+    if (!is_own_token(*one) && one->accessor != model::anonymous_token_id)
       look(remove::kind::token, one->accessor);
   return found;
 }
@@ -212,6 +212,7 @@ void finish(acl_copier_ptr self, std::size_t which) {
   else
     state.last_success = state.wall();
   copy.finished_index = copy.index;
+  copy.has_finished = true;
   pause(self, which,
         copy.outcome ? copy.watch->on_success(copy.index)
                      : copy.watch->on_failure(copy.outcome.failure()));
@@ -238,7 +239,8 @@ void on_record(acl_copier_ptr self, std::size_t which,
   auto newest = self->state.readers->state.newest();
   auto found = which == policies ? copy_acl_policy(newest->acl, given.body)
                : which == roles  ? copy_acl_role(newest->acl, given.body)
-                                 : copy_acl_token(newest->acl, given.body);
+                                 : copy_acl_token(newest->acl, given.body,
+                                                  self->state.datacenter);
   if (!found)
     return refuse(found.failure());
   propose(self, which, std::make_shared<changes>(*std::move(found)), 0, go_on);
@@ -290,6 +292,13 @@ void on_list(acl_copier_ptr self, std::size_t which,
                        : value.failure());
     return finish(self, which);
   }
+  if (which == tokens) {
+    const bool is_upgraded =
+        !value->get_array().empty() &&
+        http::member_of(value->get_array().front(), "Datacenter").is_string();
+    if (std::exchange(state.is_primary_upgraded, is_upgraded) != is_upgraded)
+      copy.watch->forget_index();
+  }
   if (copy.watch->blocks() && copy.watch->index() == given.index)
     return pause(self, which, copy.watch->on_success(given.index));
   copy.index = given.index;
@@ -297,8 +306,11 @@ void on_list(acl_copier_ptr self, std::size_t which,
   std::set<std::string> theirs;
   for (auto& each : value->get_array()) {
     auto* one = each.if_object();
-    auto* local = one ? one->if_contains("Local") : nullptr;
-    if (!one || (local && local->is_bool() && local->get_bool()))
+    // After a rollback, nothing would delete the replica of a local token.
+    const bool is_valid_here =
+        state.has_local_logins &&
+        http::text_of(each, "Datacenter") == state.datacenter;
+    if (!one || (http::truth_of(each, "Local") && !is_valid_here))
       continue;
     auto id = http::text_at(*one, kinds[which].id);
     theirs.insert(id);
@@ -331,6 +343,33 @@ void check_token_later(acl_copier_ptr self) {
   state.time->remind(self, acl_copy_pause, at::tick::value, state.token_ticket);
 }
 
+bool allows_local_logins(const acl_copier_state& state) {
+  return state.readers->gossip.allows(gossip::feature_id::local_logins);
+}
+
+// Replication waits for the first attempt, because only an empty ACL table
+// shows that the datacenter is new.
+void claim_logins(acl_copier_ptr self) {
+  auto& state = self->state;
+  auto newest = state.readers->state.newest();
+  if (!state.has_local_logins || newest->acl.owns_logins()) {
+    state.readers->jobs.forget(login_inheritance_job);
+    return begin_replication(self, policies);
+  }
+  if (std::exchange(state.is_moving_logins, true))
+    return;
+  move_logins_home(self, std::bind_front(ask_primary, self),
+                   [=, round = state.round](const status& moved) {
+                     if (self->state.round != round)
+                       return;
+                     self->state.is_moving_logins = false;
+                     if (moved)
+                       return begin_replication(self, policies);
+                     self->state.readers->jobs.fail(login_inheritance_job,
+                                                    moved.failure().text);
+                   });
+}
+
 void lead(acl_copier_ptr self, bool leads) {
   auto& state = self->state;
   if (std::exchange(state.leads, leads) == leads)
@@ -344,14 +383,21 @@ void lead(acl_copier_ptr self, bool leads) {
   log::info("agent.server.replication.acl: started ACL replication: from={}",
             state.primary);
   state.token = replication_secret(*state.tokens->now());
+  state.has_local_logins = allows_local_logins(state);
+  state.is_moving_logins = state.is_primary_upgraded = false;
   check_token_later(self);
-  begin_replication(self, policies);
+  claim_logins(self);
 }
 
-// A blocking query with the previous token could wait for minutes.
-void restart_for_new_token(acl_copier_ptr self) {
-  if (self->state.token == replication_secret(*self->state.tokens->now()))
+// A blocking query from before a change of the token or the gate could wait for
+// minutes.
+void review_replication(acl_copier_ptr self) {
+  const auto& state = self->state;
+  if (state.token == replication_secret(*state.tokens->now()) &&
+      state.has_local_logins == allows_local_logins(state)) {
+    claim_logins(self);
     return check_token_later(self);
+  }
   lead(self, false);
   lead(self, true);
 }
@@ -400,7 +446,7 @@ acl_copier(acl_copier_ptr self, std::shared_ptr<acl_copier_parts> parts) {
       [=](at::lead, bool leads) { lead(self, leads); },
       [=](at::tick, std::uint64_t ticket) {
         if (self->state.leads && ticket == self->state.token_ticket)
-          restart_for_new_token(self);
+          review_replication(self);
         auto& copies = self->state.copies;
         for (std::size_t which = 0; which < copies.size(); ++which)
           if (copies[which].ticket == ticket)

@@ -68,7 +68,8 @@ result<acl_changes> copy_acl_role(const storage::acl_table& ours,
 }
 
 result<acl_changes> copy_acl_token(const storage::acl_table& ours,
-                                   const std::string& body) {
+                                   const std::string& body,
+                                   const std::string& datacenter) {
   using put = model::acl_token_put;
   auto given = http::read_acl_token(body);
   if (!given)
@@ -77,6 +78,8 @@ result<acl_changes> copy_acl_token(const storage::acl_table& ours,
   if (token.secret == model::hidden_secret)
     return fail(errc::denied, "acl.tokens.replication cannot read token "
                               "secrets: it needs acl = \"write\"");
+  if (token.local)
+    token.datacenter = datacenter;
   token.type = type_of(*given, field_of(body, "Hash"));
   auto made = parse_rfc3339(field_of(body, "CreateTime"));
   put change;
@@ -99,6 +102,10 @@ result<acl_changes> copy_acl_token(const storage::acl_table& ours,
   } else if (exists) {
     change.how = put::kind::update;
   } else if (!token.auth_method.empty()) {
+    // A login whose roles were all deleted cannot be stored again.
+    if (change.policies.empty() && change.roles.empty() &&
+        token.grants == model::acl_grants())
+      return found;
     change.how = put::kind::login;
   }
   change.token = std::move(token);

@@ -14,6 +14,7 @@ result<acl_changes> copy_acl_policy(const storage::acl_table& ours,
 result<acl_changes> copy_acl_role(const storage::acl_table& ours,
                                   const std::string& body);
 result<acl_changes> copy_acl_token(const storage::acl_table& ours,
-                                   const std::string& body);
+                                   const std::string& body,
+                                   const std::string& datacenter);
 
 } // namespace praetor::actors

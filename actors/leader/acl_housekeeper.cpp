@@ -42,7 +42,7 @@ plan_management_description(const acl_housekeeper_state& state,
 
 void look(acl_housekeeper_ptr self);
 
-void propose(acl_housekeeper_ptr self, model::acl_change what) {
+void propose(acl_housekeeper_ptr self, model::command what) {
   self->state.proposes = true;
   submit(
       self, self->state.cluster,
@@ -59,6 +59,23 @@ void propose(acl_housekeeper_ptr self, model::acl_change what) {
       [=](caf::error&) { self->state.proposes = false; });
 }
 
+model::acl_change expire_tokens(wall_ns now) {
+  return {
+      model::acl_remove{model::acl_remove::kind::expired_tokens, {}, {}, now}};
+}
+
+void maintain_secondary(acl_housekeeper_ptr self, const storage::acl_table& acl,
+                        wall_ns now) {
+  const auto& state = self->state;
+  if (acl.owns_logins() && acl.has_expired(now))
+    return propose(self, expire_tokens(now));
+  // If replication is enabled later, this must not pass for a new datacenter.
+  if (!state.replicates && acl.login_home() == model::login_home::undecided &&
+      state.readers->gossip.allows(model::feature_id::local_logins))
+    propose(self,
+            model::login_home_set{model::login_home_set::kind::use_primary});
+}
+
 void look(acl_housekeeper_ptr self) {
   auto& state = self->state;
   if (!state.leads || state.proposes)
@@ -68,29 +85,30 @@ void look(acl_housekeeper_ptr self) {
   if (storage::is_fenced(*newest))
     return;
   auto now = state.wall();
+  if (state.is_secondary)
+    return maintain_secondary(self, newest->acl, now);
   if (std::exchange(state.is_management_token_new, false))
     if (auto update = plan_management_description(state, newest->acl))
-      return propose(self, {*std::move(update)});
+      return propose(self, model::acl_change{*std::move(update)});
   if (!has_begun(state, newest->acl)) {
     state.is_management_token_new =
         !state.master_secret.empty() &&
         !newest->acl.token_of_secret(state.master_secret);
     log::info("agent.server: initializing acls");
-    propose(self, {model::acl_begin{state.master_secret, state.master_accessor,
-                                    now}});
+    propose(self, model::acl_change{model::acl_begin{
+                      state.master_secret, state.master_accessor, now}});
   } else if (!newest->acl.policy(model::read_only_policy_id) &&
              !state.readers->gossip.has_older_servers()) {
     // Clusters that an earlier release began get it as well.
     propose(self,
-            {model::put_policy(
+            model::acl_change{model::put_policy(
                 *model::builtin_policy(model::read_only_policy_id), false)});
   } else if (newest->acl.has_expired(now)) {
-    propose(self, {model::acl_remove{
-                      model::acl_remove::kind::expired_tokens, {}, {}, now}});
+    propose(self, expire_tokens(now));
   } else if (newest->enrollment &&
              !newest->acl.policy(model::viewer_policy_id) &&
              state.readers->gossip.allows(model::feature_id::viewer_policy)) {
-    propose(self, {model::put_policy(
+    propose(self, model::acl_change{model::put_policy(
                       *model::builtin_policy(model::viewer_policy_id), false)});
   }
 }
@@ -138,7 +156,8 @@ void tick(acl_housekeeper_ptr self) {
   self->state.ticks = self->state.leads;
   if (!self->state.leads)
     return;
-  audit_templates(self->state);
+  if (!self->state.is_secondary)
+    audit_templates(self->state);
   look(self);
   self->state.time->remind(self, token_reap_interval, at::tick::value);
 }

@@ -24,6 +24,8 @@ struct acl_housekeeper_parts {
   clock* time = nullptr;
   std::string master_secret; // from the configuration; empty: none
   std::string master_accessor;
+  bool is_secondary = false; // then the primary creates the initial records
+  bool replicates = false;
   std::function<wall_ns()> wall = wall_now;
 };
 

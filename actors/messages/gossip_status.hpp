@@ -46,6 +46,12 @@ public:
     return !allows(gossip::feature_id::later_records);
   }
 
+  void set_predates_local_logins(bool predates) {
+    predates_local_logins_.store(predates);
+  }
+  /// True if this datacenter was upgraded from a release without that feature.
+  bool predates_local_logins() const { return predates_local_logins_.load(); }
+
   void set_wan_lacks_templates(bool lacks) {
     wan_lacks_templates_.store(lacks, std::memory_order_relaxed);
   }
@@ -73,6 +79,7 @@ private:
   std::atomic<unsigned> blocked_features_{0};
   std::atomic<bool> enforces_agent_tokens_{false};
   std::atomic<bool> wan_lacks_templates_{false};
+  std::atomic<bool> predates_local_logins_{false};
 };
 
 } // namespace praetor::actors

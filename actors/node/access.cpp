@@ -29,6 +29,8 @@ void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
   parts->time = &on;
   parts->master_secret = first_management_secret(config);
   parts->master_accessor = make_uuid();
+  parts->is_secondary = make_access_rules(config).asks_others;
+  parts->replicates = copies_acl(config);
   auto housekeeper =
       io::spawn_main(system, &on, acl_housekeeper, std::move(parts));
   caf::anon_send(core.raft, at::subscribe::value,
@@ -68,6 +70,7 @@ void node_access::spawn_caller(caf::actor_system& system, io::loop& on) {
     how.body = asked.body;
     how.authority = asked.authority;
     how.is_call = true;
+    how.reuses_connections = true;
     how.uses_proxy = true;
     // Credentials go only to the configured URL.
     how.follows_redirects = asked.bearer.empty() && asked.body.empty();
@@ -93,7 +96,7 @@ void node_access::spawn(caf::actor_system& system,
   if (!config.acl.enabled)
     return;
   auto rules = make_access_rules(config);
-  if (copies_acl(config))
+  if (copies_acl(config)) {
     // Copied with the rules: each loop has a reader of its own.
     rules.has_copy = [reader = state_reader(published_state_of(core.readers))](
                          const std::string& secret) mutable {
@@ -102,8 +105,15 @@ void node_access::spawn(caf::actor_system& system,
       auto token = newest->acl.token_of_secret(
           wanted.empty() ? model::anonymous_secret : wanted);
       // A token can be replicated before its templates.
-      return token && has_all_templates(newest->acl, *token);
+      return token &&
+             (is_own_token(*token) || has_all_templates(newest->acl, *token));
     };
+    rules.has_all_tokens = [readers = core.readers] {
+      auto newest = readers->state.newest();
+      return newest->acl.owns_logins() &&
+             newest->acl.token(model::anonymous_token_id);
+    };
+  }
   if (!rules.asks_others)
     rules.first_records = [secret = first_management_secret(config)] {
       return model::acl_begin{secret, make_uuid(), wall_now()};
@@ -112,7 +122,7 @@ void node_access::spawn(caf::actor_system& system,
     each_.push_back(std::make_unique<access_control>(rules, tokens, on.get()));
   for (auto& control : each_)
     control->set_caller(caller, caller_means_);
-  if (!rules.asks_others)
+  if (config.server)
     spawn_acl_housekeeper(system, *loops.front(), config, core);
 }
 

@@ -91,7 +91,7 @@ void authorize_intro(const intro_call& call,
   continue_intro_check(call, check, check->begin(), on_authorized);
 }
 
-// The primary datacenter also stores the local tokens of secondaries.
+// For a secondary datacenter that does not store its local tokens yet.
 void create_token_in_primary(const intro_call& call,
                              const model::acl_token& token,
                              const std::function<void(const error&)>& done) {
@@ -133,7 +133,8 @@ void create_agent_token(const intro_call& call, const std::string& secret,
       "Auto Config Token for Node \"" + call.request.node + "\"";
   token.local = true;
   token.grants.nodes.push_back({call.request.node, state.config.datacenter});
-  if (state.config.datacenter != state.config.primary_datacenter) {
+  if (state.config.datacenter != state.config.primary_datacenter &&
+      !state.shared->state.newest().shared()->acl.owns_logins()) {
     create_token_in_primary(call, token, done);
     return;
   }

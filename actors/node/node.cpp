@@ -68,6 +68,7 @@ void node::parts::spawn_acl_copier() {
   auto made = std::make_shared<acl_copier_parts>();
   made->node = config.node_name;
   made->primary = config.primary_datacenter;
+  made->datacenter = config.datacenter;
   made->cluster = core.cluster;
   made->datacenters = gossip.datacenters;
   made->readers = core.readers;

@@ -1,5 +1,5 @@
-// The primary datacenter stores all tokens and handles the ACL routes of the
-// others. There, a local token is judged by the datacenter that forwarded it.
+// The primary datacenter handles the ACL requests that a secondary cannot serve
+// itself. There, a local token is judged by the datacenter that forwarded it.
 
 #include "actors/serving/execution.hpp"
 

@@ -44,6 +44,27 @@ std::function<void()> measure_resolution(const serving_parts& with,
   };
 }
 
+void resolve_remotely(const open_request& to, const serving_parts& with,
+                      const std::string& token, std::function<void()> act) {
+  auto ask = [to, &with, token, act = std::move(act)] {
+    if (!with.access->must_ask(token))
+      return act();
+    ask_rights(to.actor(), {with.access, with.cluster, with.datacenters}, token,
+               [to, act] {
+                 if (!to.is_awaited())
+                   return;
+                 act();
+                 to.go_on();
+               });
+  };
+  // A follower in a secondary datacenter may lack a new local token.
+  if (with.node_context->copies_acl &&
+      with.access->told_rules_hash(token) == 0 &&
+      with.readers->source().raft.current_leadership()->leader_known)
+    return when_fresh(to, with, {}, ask);
+  ask();
+}
+
 } // namespace
 
 on_failure answer_failure(const open_request& to) {
@@ -95,13 +116,7 @@ void when_known(const open_request& to, const serving_parts& with,
   if (with.measures_requests())
     act = measure_resolution(with, token, std::move(act));
   if (with.access->must_ask(token))
-    return ask_rights(to.actor(), {with.access, with.cluster, with.datacenters},
-                      token, [to, act = std::move(act)] {
-                        if (!to.is_awaited())
-                          return;
-                        act();
-                        to.go_on();
-                      });
+    return resolve_remotely(to, with, token, std::move(act));
   if (with.access->rules().asks_others || rights_of(with, token))
     return act();
   when_fresh(to, with, {},

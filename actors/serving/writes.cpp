@@ -7,6 +7,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
 #include "actors/serving/oidc_logins.hpp"
+#include "actors/serving/secondary/acl_writes.hpp"
 #include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/mesh_writes.hpp"
 #include "actors/writes/submit.hpp"
@@ -308,11 +309,15 @@ void execute(const open_request& to, const serving_parts& with,
     auto newest = with.readers->newest();
     if (auto no = storage::refused(*newest, *who, kept->command))
       return conclude_write(to, kept->response, *no);
+    if (!std::holds_alternative<model::acl_change>(kept->command))
+      return send_write(to, with, std::move(*kept), who);
     mark(kept->command, newest->acl);
-    with_sources(to, with, std::move(*kept),
-                 [=, &with](http::write_action&& checked) {
-                   send_write(to, with, std::move(checked), who);
-                 });
+    prepare_federated_write(to, with, kept, [=, &with] {
+      with_sources(to, with, std::move(*kept),
+                   [=, &with](http::write_action&& checked) {
+                     send_write(to, with, std::move(checked), who);
+                   });
+    });
   });
 }
 

@@ -148,11 +148,15 @@ action acl_bootstrap(const call& c) {
 // -- tokens ------------------------------------------------------------------
 
 action acl_tokens(const call& c) {
-  return read_linked(c, acl_kind::token,
-                     {{"policy", acl_selector::policy},
-                      {"role", acl_selector::role},
-                      {"authmethod", acl_selector::auth_method},
-                      {"servicename", acl_selector::service}});
+  auto list = read_linked(c, acl_kind::token,
+                          {{"policy", acl_selector::policy},
+                           {"role", acl_selector::role},
+                           {"authmethod", acl_selector::auth_method},
+                           {"servicename", acl_selector::service}});
+  if (auto* out = std::get_if<read_action>(&list);
+      out && c.from.has_query("datacenters"))
+    out->form = read_form::with_datacenters;
+  return list;
 }
 
 action acl_token(const call& c) {
@@ -353,7 +357,7 @@ constexpr auto acl_rows = std::to_array({
                                      preset::acl_api, "GET",
                                      "Read the token of the request")),
     with_acl_read_parameters(
-        "+read,policy,role,authmethod,servicename",
+        "+read,policy,role,authmethod,servicename,datacenters",
         acl_row("/v1/acl/tokens", acl_tokens,
                 preset::acl_api.with(trait::no_authmethod_ns), "GET",
                 "List tokens", "array")),

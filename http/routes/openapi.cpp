@@ -43,6 +43,9 @@ constexpr parameter parameters[] = {
      "Return only instances that support the service mesh"},
     {"consistent", "flag",
      "Have the leader confirm its leadership with a quorum before it responds"},
+    {"datacenters", "flag",
+     "Name the secondary datacenter of each local token that the primary "
+     "stores"},
     {"dc", "string",
      "The datacenter to query; the default is the agent's datacenter"},
     {"debug", "integer",

@@ -1,6 +1,7 @@
 #include "http/routes/router.hpp"
 
 #include "http/record_path.hpp"
+#include "http/routes/acl_home.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/origins.hpp"
 #include "http/routes/path_prefix.hpp"
@@ -229,9 +230,8 @@ void attach_origin(const request& from, action& routed_action) {
 action call_handler(const route& row, const call& c) {
   if (row.policy.has(trait::needs_acls) && !c.node.acl)
     return refuse(401, "ACL support disabled");
-  if (row.policy.has(trait::in_primary))
-    if (auto other = other_datacenter(c.node.primary_datacenter, c.node))
-      return *other;
+  if (row.policy.has(trait::acl_home))
+    return route_acl_request(row, c);
   return row.handle(c);
 }
 

@@ -39,7 +39,7 @@ inline constexpr auto registration =
 inline constexpr auto operator_api = agent_api.with(body_class::operator_write);
 inline constexpr auto local_acl_api =
     standard.with(body_class::acl_write, trait::acl_records, trait::needs_acls);
-inline constexpr auto acl_api = local_acl_api.with(trait::in_primary);
+inline constexpr auto acl_api = local_acl_api.with(trait::acl_home);
 inline constexpr auto restore =
     global_data.with(body_class::archive, trait::snapshot);
 

@@ -46,6 +46,8 @@ inline constexpr std::array features = {
             "rate limits for tokens and hosts"},
     feature{"viewer-policy", "ft_vp", "viewer_policy_since",
             "the ACL policy builtin/viewer"},
+    feature{"local-logins", "ft_ll", "local_logins_since",
+            "auth methods and local tokens in secondary datacenters"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -320,6 +320,8 @@ constexpr auto command_table = [] {
           54, {client_limit_gate, unfenced, rare_request, untimed}),
       tagged<reap_mesh_indexes>(
           55, {client_limit_gate, unfenced, rare_request, untimed}),
+      tagged<login_home_set>(56, {needs<feature_id::local_logins>, unfenced,
+                                  rare_request, untimed}),
   };
 }();
 

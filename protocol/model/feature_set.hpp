@@ -16,6 +16,7 @@ enum class feature_id : std::uint8_t {
   single_sign_on,
   client_limits,
   viewer_policy,
+  local_logins,
 };
 
 /// The features that all servers have. By default, none is blocked.

@@ -166,6 +166,10 @@ public:
       refuse(ok.failure());
   }
 
+  void operator()(const model::login_home_set& command) {
+    on_.acl.set_login_home(at_, command, changes_);
+  }
+
   void operator()(const model::mesh_command& command) {
     auto change = model::decode_change(command.change);
     if (!change)

@@ -17,7 +17,8 @@ DEFAULT_DENY = {"acl": {
 
 
 class IntegrationPage:
-    """Creates the page's policy and token on a ManagedNode."""
+    """Creates the page's policy and token on a ManagedNode. A secondary
+    datacenter uses the policy of the primary."""
 
     def __init__(self, name, node):
         self.blocks, self.node = Page(DOCS / name).blocks, node
@@ -27,8 +28,10 @@ class IntegrationPage:
         create_policy = self.command("praetor acl policy create")
         rules = create_policy[-1].removeprefix("-rules=@")
         (node.home / rules).write_text(self.file(rules))
-        with contextlib.chdir(node.home):
-            node.cli(*create_policy, f"-token={ROOT}").ok()
+        agent = node.get("/v1/agent/self")["Config"]
+        if agent["Datacenter"] == agent["PrimaryDatacenter"]:
+            with contextlib.chdir(node.home):
+                node.cli(*create_policy, f"-token={ROOT}").ok()
         created = node.cli(*self.command("praetor acl token create"),
                            f"-token={ROOT}").ok()
         self.token = re.search(r"SecretID: +(\S+)", created.out)[1]

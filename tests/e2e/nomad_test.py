@@ -13,7 +13,7 @@ from builds import SOURCES
 from guarded_mesh import ManagedNode
 from integration_page import DEFAULT_DENY, IntegrationPage
 from jwt_issuer import ROOT
-from node import Skipped, clean_environment, main, run, test, until
+from node import Skipped, clean_environment, equal, main, run, test, until
 from pods import APP_UID, BRIDGE_ADDRESS, create_bridge
 from proxies import Service, Sidecar, answers, envoy, intend, register
 
@@ -29,6 +29,7 @@ AGENT = """
 data_dir = "%(home)s/data"
 bind_addr = "%(address)s"
 disable_update_check = true
+region = "%(region)s"
 advertise { http = "%(address)s" rpc = "%(address)s" serf = "%(address)s" }
 server { enabled = true bootstrap_expect = 1 heartbeat_grace = "5m" }
 client {
@@ -167,7 +168,8 @@ def nomad_agent(node, home, job_file=JOB, interface="lo"):
         raise Skipped("needs root, for mount and PID namespaces")
     nomad = hashicorp.install("nomad", home) / "bin/nomad"
     values = {"home": home, "address": node.address, "envoy": envoy(),
-              "interface": interface, "uid": APP_UID}
+              "interface": interface, "uid": APP_UID,
+              "region": node.get("/v1/agent/self")["Config"]["Datacenter"]}
     (home / "nomad.d").mkdir()
     (home / "nomad.d/agent.hcl").write_text(AGENT % values)
     page = IntegrationPage("nomad.md", node)
@@ -212,7 +214,8 @@ def start_tls_agent(binary, home, address=None, **config):
         "check_update_interval": "0s", **DEFAULT_DENY, **config})
     node.address = address or node.address
     with contextlib.chdir(home):
-        run(binary, "tls", "ca", "create").ok()
+        if not os.path.exists(ca_file):
+            run(binary, "tls", "ca", "create").ok()
         run(binary, "tls", "cert", "create", "-server",
             f"-additional-ipaddress={node.address}").ok()
     node.start()
@@ -249,6 +252,41 @@ def job(binary, home):
         nomad("job", "stop", "-detach", "shop")
         wait_for("the deregistration", lambda: {"worker", "ingress"}.isdisjoint(
             node.get("/v1/catalog/services")))
+
+
+@test("Nomad runs jobs in two datacenters, also while the primary is down")
+def federated(binary, home):
+    worker = JOB.split('  group "ingress"', maxsplit=1)[0] + "}"
+    east, west = home / "east", home / "west"
+    east.mkdir()
+    west.mkdir()
+    primary, _ = start_tls_agent(binary, east)
+    for file in east.glob("consul-agent-ca*"):
+        shutil.copy(file, west)
+    secondary, _ = start_tls_agent(
+        binary, west, datacenter="dc2", primary_datacenter="dc1",
+        retry_join_wan=[primary.address],
+        acl=DEFAULT_DENY["acl"] | {"enable_token_replication": True})
+
+    def run_job(nomad, node, color):
+        def logins():
+            return node.get("/v1/acl/tokens?authmethod=nomad-workloads")
+
+        node.put("/v1/kv/color", color)
+        nomad("job", "run", "-detach", east / "job.hcl")
+        wait_for(f"the {color} job", lambda: [color] == [
+            check["Output"] for check in node.get("/v1/health/checks/worker")])
+        equal({token["Local"] for token in logins()}, {True})
+        nomad("job", "stop", "-purge", "-detach", "shop")
+        wait_for("the deregistration",
+                 lambda: not node.get("/v1/health/checks/worker"))
+
+    with nomad_agent(primary, east, worker) as first, \
+            nomad_agent(secondary, west, worker) as second:
+        run_job(first, primary, "blue")
+        run_job(second, secondary, "green")
+        primary.kill()
+        run_job(second, secondary, "red")
 
 
 # This test is the last, because it leaves the process without a network.

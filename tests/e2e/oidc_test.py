@@ -37,7 +37,7 @@ def settings(binary, home):
     with Provider(home) as provider:
         for name, value in {
                 "JWKSURL": provider.url, "BoundIssuer": "x", "Unknown": 1,
-                "ClockSkewLeeway": 5, "OIDCClientID": "", "OIDCScopes": [1],
+                "ClockSkewLeeway": "x", "OIDCClientID": "", "OIDCScopes": [1],
                 "OIDCClientSecret": "", "OIDCClientUsePKCE": "maybe",
                 "AllowedRedirectURIs": [REDIRECT + "*"], "BoundAudiences": {},
                 "OIDCClientAssertion": {"KeyID": "1"},
@@ -257,11 +257,15 @@ def datacenters(binary, home):
     secondary = start_secondary(binary, primary)
     with Provider(home) as provider:
         provider.install(secondary)
-        for locality in "local", "global":
-            primary.put("/v1/acl/auth-method/corp", provider.method() | {
-                "TokenLocality": locality}, headers=AS_ROOT)
-            token = provider.sign_in(secondary)
-            await_replica(secondary, token)
+        primary.put("/v1/acl/auth-method", provider.method() | {
+            "TokenLocality": "global"}, headers=AS_ROOT)
+        primary.put("/v1/acl/binding-rule", {
+            "AuthMethod": "corp", "BindType": "policy", "BindName": "apps"},
+            headers=AS_ROOT)
+        tokens = {"local": provider.sign_in(secondary),
+                  "global": provider.sign_in(primary)}
+        await_replica(secondary, tokens["global"])
+        for locality, token in tokens.items():
             secondary.put(f"/v1/kv/{locality}", "1", headers=holder(token))
             equal(users(secondary, f"prefix={locality}"), [USER])
 

@@ -140,15 +140,15 @@ class Federation:
         """Writes the records that no request of the table removes."""
         for entry in CONFIG_ENTRIES:
             write(self.server, "/v1/config", entry)
-        write(self.server, "/v1/acl/auth-method",
-              {"Name": "guarded", **JWT_METHOD})
-        write(self.server, "/v1/acl/binding-rule", {
-            "AuthMethod": "guarded", "BindType": "service",
-            "BindName": "visitor"})
         self.intention = write(self.server, "/v1/connect/intentions", {
             "SourceName": "web", "DestinationName": "guarded-db",
             "Action": "deny"}, "POST")["ID"]
         for node in self.server, self.secondary:
+            write(node, "/v1/acl/auth-method",
+                  {"Name": "guarded", **JWT_METHOD})
+            write(node, "/v1/acl/binding-rule", {
+                "AuthMethod": "guarded", "BindType": "service",
+                "BindName": "visitor"})
             for instance in INSTANCES:
                 write(node, "/v1/agent/service/register", {
                     "Port": 1, "Check": {"TTL": "1h", "Status": "passing"},

@@ -128,6 +128,8 @@ def grpc_statuses(method, way, secret, expected):
         return [grpc.PERMISSION_DENIED]
     if method != grpc.LOGOUT:
         return [grpc.UNAUTHENTICATED]
+    if expected == NOT_VALID:  # it arrives without its token
+        return [grpc.FAILED_PRECONDITION]
     # A logout may be repeated, so an unknown token is not an error.
     return ([grpc.OK, grpc.PERMISSION_DENIED] if secret
             else [grpc.INVALID_ARGUMENT])

@@ -496,16 +496,16 @@ rows(("GET /v1/acl/token/self", TOKEN),
      scope=PRIMARY)
 rows(("POST /v1/acl/login", OPEN,
       {"AuthMethod": "guarded", "BearerToken": "$jwt"}),
-     scope=PRIMARY, call=(grpc.LOGIN, {1: "guarded", 2: "$jwt", 6: "$dc"}))
-rows(("POST /v1/acl/logout", NEVER), scope=PRIMARY, own_token="$login",
+     call=(grpc.LOGIN, {1: "guarded", 2: "$jwt", 6: "$dc"}))
+rows(("POST /v1/acl/logout", NEVER), own_token="$login",
      call=(grpc.LOGOUT, {1: "$secret", 2: "$dc"}))
-rows(("GET /v1/internal/ui/oidc-auth-methods", OPEN), scope=PRIMARY)
+rows(("GET /v1/internal/ui/oidc-auth-methods", OPEN))
 # The auth method has another type; oidc_test.py completes these logins.
 rows(("POST /v1/acl/oidc/auth-url", OPEN,
       {"AuthMethod": "guarded", "RedirectURI": "x"}),
      ("POST /v1/acl/oidc/callback", OPEN,
       {"AuthMethod": "guarded", "State": "x", "Code": "x"}),
-     scope=PRIMARY, allowed=(400,))
+     allowed=(400,))
 IDENTITY = {"Description": "$name",
             "ServiceIdentities": [{"ServiceName": "guarded"}]}
 rows(("PUT /v1/acl/token", "acl:write", IDENTITY),
@@ -536,9 +536,9 @@ rows(("PUT /v1/acl/auth-method", "acl:write", {"Name": "$name", **JWT_METHOD}),
      ("PUT /v1/acl/auth-method/$method", "acl:write",
       {"Description": "new", **JWT_METHOD}),
      ("DELETE /v1/acl/auth-method/$method", "acl:write"),
-     scope=PRIMARY, witness="/v1/acl/auth-methods")
+     witness="/v1/acl/auth-methods")
 RULE = {"AuthMethod": "$method", "BindType": "role", "BindName": "other"}
 rows(("PUT /v1/acl/binding-rule", "acl:write", RULE),
      ("PUT /v1/acl/binding-rule/$rule", "acl:write", RULE),
      ("DELETE /v1/acl/binding-rule/$rule", "acl:write"),
-     scope=PRIMARY, witness="/v1/acl/binding-rules")
+     witness="/v1/acl/binding-rules")

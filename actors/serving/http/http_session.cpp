@@ -18,6 +18,7 @@
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/secondary/acl_home.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
@@ -135,9 +136,6 @@ public:
   }
   client_id account(std::uint64_t) const override {
     return self_->state.usage.client();
-  }
-  std::string acl_datacenter(std::uint64_t) const override {
-    return std::string(self_->state.active().request->query_value("dc"));
   }
   void answer(std::uint64_t, const http::rendered_ptr& response,
               const http::read_source* source) override {
@@ -309,6 +307,9 @@ void execute_route(http_session_ptr self, http::routed&& routed,
   if (routed.placement.needs_server())
     services.count_request(request_counter::own_rpc);
   active.stage = request_stage::executing{routed.placement.consults_leader};
+  if (has_two_acl_homes(services, *active.request))
+    return execute_at_acl_home(active_handle(self), services, std::move(action),
+                               std::bind_front(forward_to_datacenter, self));
   execute(active_handle(self), services, std::move(action),
           active.request->body);
 }

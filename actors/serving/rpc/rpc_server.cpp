@@ -11,6 +11,7 @@
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/monotonic_reads.hpp"
+#include "actors/serving/secondary/acl_home.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/transport/answer_ref.hpp"
 #include "actors/transport/state_index.hpp"
@@ -160,6 +161,10 @@ void forward(rpc_server_ptr self, const open_request& to,
     return to.answer(too_many_calls());
   state.with->count_request("rpc.cross-dc");
   state.calls.at(to.number).is_remote = true;
+  // An ACL request can return here, where its ticket is in use.
+  if (asked.ticket != 0 && policy_of(asked).has(http::trait::acl_home))
+    ++asked.ticket;
+  state.calls.at(to.number).remote_ticket = asked.ticket;
   leave_for_node(to, *state.with, asked.headers);
   auto done = [self, to, refused = where.refused](const remote_reply& given) {
     if (given.failure.code == errc::not_found)
@@ -278,6 +283,9 @@ void route_call(rpc_server_ptr self, const open_request& to,
     forward(self, to, *where, asked);
   else if (must_forward_to_leader(routed.placement.node, source))
     forward_to_leader(self, to, asked);
+  else if (has_two_acl_homes(*state.with, request))
+    execute_at_acl_home(to, *state.with, std::move(what),
+                        [=](auto& home) { forward(self, to, home, asked); });
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
   else if (routed.placement.node != http::runs_on::local_agent)
@@ -360,7 +368,7 @@ void cancel_call(rpc_server_ptr self, std::uint64_t number,
   if (open.asked)
     self->send(with.watches, at::unwatch::value, watcher_actor{self}, number);
   if (open.is_remote)
-    self->send(with.datacenters, at::unwatch::value, open.ticket);
+    self->send(with.datacenters, at::unwatch::value, open.remote_ticket);
   if (open.is_led)
     self->send(with.cluster, at::unwatch::value, open.ticket);
   finish(self, number, response, nullptr);

@@ -29,7 +29,8 @@ struct rpc_server_state : rpc_server_parts {
   static inline const char* name = "rpc_server";
 
   struct call {
-    std::uint64_t ticket = 0; // the caller's
+    std::uint64_t ticket = 0;        // the caller's
+    std::uint64_t remote_ticket = 0; // in another datacenter
     std::function<void(remote_reply)> deliver;
     caf::strong_actor_ptr sender; // of a forwarded HTTP request
     std::function<void(const model::outcome&)> on_outcome; // an agent's write

@@ -77,6 +77,8 @@ public:
                               asked_.form == read_form::plain;
     if (!one.user.empty() && !may_be_replication)
       json_.field("User", one.user);
+    if (asked_.form == read_form::with_datacenters)
+      json_.field("Datacenter", one.datacenter);
     if (fields_.in_list && !one.rules.empty())
       json_.field("Legacy", true);
     if (asked_.form == read_form::expanded)

@@ -89,6 +89,11 @@ struct acl_token {
   friend bool operator==(const acl_token&, const acl_token&) = default;
 };
 
+/// In a secondary datacenter, all other tokens are replicas.
+inline bool is_own_token(const acl_token& token) {
+  return token.local && token.datacenter.empty();
+}
+
 /// Also stores a custom template, under a reserved name (acl_templates.hpp).
 struct acl_policy {
   std::string id;
@@ -269,6 +274,23 @@ struct acl_begin {
   std::string master_accessor;
   wall_ns now = 0;
   friend bool operator==(const acl_begin&, const acl_begin&) = default;
+};
+
+/// Where a secondary datacenter's auth methods, binding rules and local tokens
+/// are stored. Until that is decided, they are in the primary.
+enum class login_home : std::uint8_t { undecided, primary, local };
+
+/// Changes the `login_home` of a secondary datacenter, unless it is `local`.
+struct login_home_set {
+  enum class kind : std::uint8_t {
+    use_primary,
+    start,   // ignored if the datacenter may have used the primary's methods
+    inherit, // also stores these records of the primary
+  };
+  kind how = kind::use_primary;
+  std::vector<acl_auth_method> methods = {};
+  std::vector<acl_binding_rule> rules = {};
+  bool operator==(const login_home_set&) const = default;
 };
 
 // -- reads --------------------------------------------------------------------

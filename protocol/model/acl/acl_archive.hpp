@@ -52,4 +52,11 @@ void fields(Archive& a, T& x) {
   in_order(a, secret, accessor, now);
 }
 
+template <class Archive, is_a<login_home_set> T>
+void fields(Archive& a, T& x) {
+  auto& [how, methods, rules] = x;
+  a.small(how, login_home_set::kind::inherit);
+  in_order(a, methods, rules);
+}
+
 } // namespace praetor::model::archive

@@ -20,6 +20,7 @@ enum class acl_part : std::uint8_t {
   binding_rule,
   auth_method,
   used_login,
+  login_home,
 };
 
 template <class Archive, archive::is_a<used_login> T>
@@ -117,6 +118,9 @@ std::string pack(const model::acl_auth_method& record) {
 std::string pack(const used_login& record) {
   return pack_as(acl_part::used_login, record);
 }
+std::string pack(model::login_home record) {
+  return {static_cast<char>(acl_part::login_home), static_cast<char>(record)};
+}
 
 status acl_table::restore(std::string_view bytes, modify_index newest) {
   archive::reader in{byte_reader(bytes)};
@@ -139,6 +143,11 @@ status acl_table::restore(std::string_view bytes, modify_index newest) {
     return take<model::acl_binding_rule>(*this, in);
   case acl_part::auth_method:
     return take<model::acl_auth_method>(*this, in);
+  case acl_part::login_home:
+    in.small(login_home_, model::login_home::local);
+    if (in.failed() || !in.in.at_end() || changed() == 0)
+      return corrupt("the home of logins", "cannot be decoded");
+    return {};
   case acl_part::used_login: {
     auto login = std::make_shared<used_login>();
     fields(in, *login);

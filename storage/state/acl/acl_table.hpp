@@ -117,6 +117,17 @@ public:
   status apply(modify_index at, const model::acl_change& change,
                model::change_set& changes);
 
+  /// Whether this secondary datacenter stores its auth methods and local
+  /// tokens.
+  bool owns_logins() const { return login_home_ == model::login_home::local; }
+  model::login_home login_home() const { return login_home_; }
+  /// False for a new table, and for one with the methods of a Consul secondary.
+  bool may_need_primary_methods() const {
+    return changed() != 0 && auth_methods_.size() == 0;
+  }
+  void set_login_home(modify_index at, const model::login_home_set& command,
+                      model::change_set& changes);
+
   // -- for snapshots ---------------------------------------------------------
   /// Visits (key, bytes) of all records, starting with that key.
   template <class Visitor>
@@ -156,6 +167,7 @@ private:
   radix_tree<model::acl_token_ptr> by_end_; // tokens that expire
   used_logins used_logins_;
   table_indexes indexes_;
+  model::login_home login_home_ = model::login_home::undecided;
 };
 
 /// Secrets that once named built-in rights. No token has them.
@@ -171,6 +183,7 @@ std::string pack(const model::acl_role& record);
 std::string pack(const model::acl_binding_rule& record);
 std::string pack(const model::acl_auth_method& record);
 std::string pack(const used_login& record);
+std::string pack(model::login_home record);
 
 /// The hash of the fields that may change; equal to Consul's.
 std::string hash_of(const model::acl_token& record);
@@ -202,6 +215,8 @@ void acl_table::each_record_from(std::string_view from, Visitor&& visit) const {
   some('d', auth_methods());
   some('e', binding_rules());
   some('f', used_logins_);
+  if (goes_on && from <= "g" && login_home_ != model::login_home::undecided)
+    show("g", pack(login_home_));
 }
 
 } // namespace praetor::storage

@@ -40,6 +40,7 @@ struct copier_fixture : rpc_server_fixture {
     auto parts = std::make_shared<acl_copier_parts>();
     parts->node = "s";
     parts->primary = "dc1";
+    parts->datacenter = "dc2";
     parts->cluster = copy.gate();
     parts->datacenters =
         world.stand_in<datacenters_actor>([this](caf::event_based_actor* self) {
@@ -174,6 +175,8 @@ TEST_CASE_FIXTURE(copier_fixture, "tokens of the old interface keep their "
     CHECK(found->hash == wanted->hash);
   }
   for (auto& one : copy.commands) {
+    if (std::holds_alternative<model::login_home_set>(one))
+      continue;
     auto* change = std::get_if<model::acl_change>(&one);
     REQUIRE(change);
     if (auto* first = std::get_if<model::acl_begin>(&change->what))

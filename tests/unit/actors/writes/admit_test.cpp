@@ -63,6 +63,7 @@ TEST_CASE_FIXTURE(entrance, "no origin passes a closed feature gate") {
   expect_gate(feature_id::current_api, model::peering_command{});
   expect_gate(feature_id::enrollment, model::enrollment_command{});
   expect_gate(feature_id::client_limits, model::client_limit_set{});
+  expect_gate(feature_id::local_logins, model::login_home_set{});
   expect_gate(feature_id::current_api, model::migration_command{});
 }
 

@@ -1,0 +1,222 @@
+#!/usr/bin/env python3
+"""Auth methods, binding rules and local tokens in federated datacenters."""
+
+from acl_setup import ACL, create, server
+from cluster import Cluster
+from jwt_issuer import AS_ROOT, ROOT, Issuer, add_method, login
+from node import (
+    Node,
+    Skipped,
+    contains,
+    equal,
+    has_enrollment,
+    main,
+    test,
+    until,
+)
+
+REPLICA = {"enable_token_replication": True,
+           "tokens": {"agent": ROOT, "replication": ROOT}}
+ANONYMOUS = "/v1/acl/token/00000000-0000-0000-0000-000000000002"
+
+
+def method(issuer, name="pods", **fields):
+    return {"Name": name, "Type": "jwt", **fields, "Config": {
+        "JWTValidationPubKeys": [issuer.public_pem()],
+        "BoundAudiences": ["shop"]}}
+
+
+def holder(token):
+    return {"X-Consul-Token": token["SecretID"]}
+
+
+def new_login(node, issuer, name="pods"):
+    return login(node, name, issuer.token()).ok().json()
+
+
+def status_of(node, token):
+    return node.http("GET", "/v1/catalog/nodes", None, holder(token)).status
+
+
+def listed(node, kind, field="Name"):
+    return [record[field]
+            for record in node.get(f"/v1/acl/{kind}", headers=AS_ROOT)]
+
+
+def secondary_of(primary, home, name="dc2", **acl):
+    node = server(primary.binary, home, name,
+                  f"-retry-join-wan={primary.address}", **acl)
+    await_route(primary, name)
+    return node
+
+
+def await_route(node, datacenter):
+    until(f"a route to {datacenter}", lambda: node.http(
+        "GET", f"/v1/catalog/nodes?dc={datacenter}", None,
+        AS_ROOT).status == 200)
+
+
+def await_replication(node):
+    until("the replica", lambda: node.get(
+        "/v1/acl/replication")["ReplicatedTokenIndex"] > 0)
+
+
+def await_inheritance(node):
+    until("the copy of the auth methods", lambda: '"auth-method"' in node.http(
+        "GET", "/v1/changes", None, AS_ROOT).text)
+
+
+def client_of(node, home, datacenter):
+    return Node(node.binary, f"-retry-join={node.address}", "-node=client",
+                f"-datacenter={datacenter}", data_dir=home / "client", config={
+                    "primary_datacenter": "dc1", "acl": ACL}).start()
+
+
+@test("each datacenter has its own auth methods, rules and local tokens")
+def separate(binary, home):
+    east, west = Issuer(home, "east"), Issuer(home, "west")
+    primary = server(binary, home, "dc1")
+    add_method(primary, method(east)).ok()
+    secondary = secondary_of(primary, home, **REPLICA)
+    client = client_of(primary, home, "dc1")
+    equal(listed(secondary, "auth-methods"), [])
+    equal(login(secondary, "pods", east.token()).status, 403)
+    add_method(secondary, method(west)).ok()
+    contains(add_method(secondary, method(west, TokenLocality="global")).text,
+             "requires the primary")
+    for node, foreign in (primary, west), (secondary, east):
+        contains(login(node, "pods", foreign.token()).text, "signature")
+    body = {"AuthMethod": "pods", "BearerToken": west.token()}
+    for node in primary, secondary, client:
+        contains(node.http("POST", "/v1/acl/login?dc=dc9", body).text,
+                 "No path to datacenter")
+        token = node.http("POST", "/v1/acl/login?dc=dc2", body).ok().json()
+        equal([status_of(at, token) for at in (primary, secondary)], [403, 200])
+    equal(listed(primary, "tokens?authmethod=pods"), [])
+    contains(listed(client, "policies?dc=dc2"), "global-management")
+    create(secondary, "policy", Name="admin", Rules='acl = "write"')
+    admin = create(secondary, "token", Local=True, Policies=[{"Name": "admin"}])
+    secondary.get("/v1/acl/policies", headers=holder(admin))
+    equal(secondary.http("PUT", "/v1/acl/token", {}, holder(admin)).status, 403)
+    secondary.http("DELETE", "/v1/acl/auth-method/pods", None,
+                   holder(admin)).ok()
+    equal(status_of(secondary, token), 403)
+    new_login(client, east)
+
+
+@test("without the primary, logins survive a failover and logouts take effect")
+def outage(binary, home):
+    issuer, primary = Issuer(home, "key"), server(binary, home, "dc1")
+    servers = Cluster(binary, home, config={
+        "datacenter": "dc2", "primary_datacenter": "dc1",
+        "retry_join_wan": [primary.address],
+        "acl": ACL | REPLICA | {"down_policy": "extend-cache"}})
+    leader = servers.leader()
+    survivors = servers.others(leader)
+    await_replication(leader)
+    client = client_of(survivors[0], home, "dc2")
+    primary.kill()
+    add_method(client, method(issuer)).ok()
+    first = new_login(leader, issuer)
+    leader.kill()
+    servers.leader(survivors)
+    until("a new server", lambda: status_of(client, first) == 200)
+    nodes = [client, *survivors]
+    for node in nodes:
+        token = new_login(node, issuer)
+        equal([status_of(at, token) for at in nodes], [200] * 3)
+        node.http("POST", "/v1/acl/logout", None, holder(token)).ok()
+        equal([status_of(at, token) for at in nodes], [403] * 3)
+    contains(leader.start().http("GET", "/v1/acl/token/self", None,
+                                 holder(token)).text, "ACL not found")
+    equal(status_of(leader, first), 200)
+
+
+@test("a local token is anonymous in requests to other datacenters")
+def anonymous(binary, home):
+    primary = server(binary, home, "dc1")
+    create(primary, "policy", Name="nodes", Rules="""
+        node_prefix "" { policy = "read" }
+        service_prefix "" { policy = "read" }""")
+    primary.put(ANONYMOUS, {"Policies": [{"Name": "nodes"}]}, headers=AS_ROOT)
+    sites = {"dc1": primary, "dc2": secondary_of(primary, home, **REPLICA),
+             "dc3": secondary_of(primary, home, "dc3")}
+    client = client_of(sites["dc2"], home, "dc2")
+    for own, node in *sites.items(), ("dc2", client):
+        token = create(node, "token", Local=True,
+                       Policies=[{"Name": "global-management"}])
+        node.put("/v1/agent/token/dns", {"Token": token["SecretID"]},
+                 headers=AS_ROOT)
+        for other in sites.keys() - {own}:
+            await_route(node, other)
+            path = f"/v1/health/service/consul?dc={other}"
+            equal(len(node.get(f"{path}&token={token['SecretID']}")), 1)
+            equal(len(node.get(f"{path}&cached", headers=holder(token))), 1)
+            contains(node.http("PUT", f"/v1/kv/a?dc={other}", "1",
+                               holder(token)).text, "anonymous token lacks")
+            contains(node.http("GET", f"{path}&token=x").text, "ACL not found")
+            if own != "dc3":
+                equal(node.dns(f"consul.service.{other}.consul").data("A"),
+                      [sites[other].address])
+
+
+@test("a secondary shares the primary's auth methods until it replicates")
+def shared(binary, home):
+    east, west = Issuer(home, "east"), Issuer(home, "west")
+    primary = server(binary, home, "dc1")
+    secondary = secondary_of(primary, home)
+    for _ in range(2):
+        add_method(secondary, method(east)).ok()
+    equal(add_method(secondary, method(west)).status, 409)
+    earlier = new_login(secondary, east)
+    secondary.define("zz.json", {"acl": REPLICA})
+    secondary.restart()
+    await_inheritance(secondary)
+    later = new_login(secondary, east)
+    secondary.http("DELETE", "/v1/acl/auth-method/pods", None, AS_ROOT).ok()
+    equal([status_of(secondary, token) for token in (earlier, later)],
+          [403, 403])
+    new_login(primary, east)
+
+
+@test("an upgraded secondary inherits the auth methods and its local tokens",
+      extended=True)
+def upgrade(binary, home, released):
+    if not has_enrollment(released):
+        raise Skipped("the release is older than 0.4.0")
+    east, west = Issuer(home, "east"), Issuer(home, "west")
+    primary = server(released, home, "dc1")
+    secondary = secondary_of(primary, home, **REPLICA)
+    add_method(secondary, method(east)).ok()
+    add_method(primary, method(east, "people", TokenLocality="global")).ok()
+    tokens = [new_login(secondary, east)]
+    foreign = new_login(primary, east)
+    for node in primary, secondary:
+        node.binary = binary
+        node.restart()
+        await_route(primary, "dc2")
+        await_route(secondary, "dc1")
+        equal(listed(primary, "auth-methods?dc=dc2"), ["people", "pods"])
+        tokens.append(new_login(secondary, east))
+    equal(len(listed(primary, "tokens?authmethod=pods", "AccessorID")), 4)
+    secondary.cli("operator", "autopilot", "set-config", f"-token={ROOT}",
+                  "-disable-upgrade-migration=true").ok()
+    await_inheritance(secondary)
+    equal(status_of(primary, new_login(secondary, east, "people")), 200)
+    archive = secondary.http("GET", "/v1/snapshot", None, AS_ROOT).ok().body
+    contains(primary.http("PUT", "/v1/snapshot", archive, AS_ROOT).text,
+             "local-logins")
+    secondary.put("/v1/snapshot", archive, headers=AS_ROOT)
+    ended = tokens.pop()
+    secondary.http("POST", "/v1/acl/logout", None, holder(ended)).ok()
+    until("the logout", lambda: status_of(secondary, ended) == 403)
+    equal(status_of(secondary, foreign), 403)
+    add_method(primary, method(west)).ok()
+    primary.kill()
+    secondary.restart()
+    for token in *tokens, new_login(secondary, east):
+        equal(status_of(secondary, token), 200)
+
+
+if __name__ == "__main__":
+    main()
