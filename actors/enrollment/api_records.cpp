@@ -26,7 +26,7 @@ read_cluster_body(std::string_view body,
   for (const auto& member : json->get_object()) {
     const std::string name = member.key();
     auto field = known.find(name);
-    if (field == known.end() && http::is_unset(member.value()))
+    if (field == known.end() && http::is_ignorable(member.value()))
       continue;
     if (field == known.end())
       return bad_input("unknown field \"" + name + "\"");

@@ -75,6 +75,13 @@ bool is_unset(const bj::value& value) {
   return value.is_null() || value == 0 || value == "" || value == false;
 }
 
+bool is_ignorable(const bj::value& value) {
+  if (const auto* object = value.if_object())
+    return std::ranges::all_of(
+        *object, [](auto& member) { return is_ignorable(member.value()); });
+  return value.is_array() ? value.get_array().empty() : is_unset(value);
+}
+
 std::string lenient_faults::text() const {
   if (values.empty())
     return unknown.empty() ? "" : model::joined_faults(unknown);
@@ -141,7 +148,7 @@ void lenient_reader::ignore(std::string_view name) {
 
 void lenient_reader::finish() const {
   for (auto& [key, given] : from_)
-    if (!knows(key) && (faults_.rejects_unset || !is_unset(given)))
+    if (!knows(key) && (faults_.rejects_unset || !is_ignorable(given)))
       reject(key, "");
 }
 

@@ -19,7 +19,7 @@ struct lenient_faults {
   std::vector<std::string> values;
   std::vector<std::string> unknown; // each with its path
   std::size_t item_bytes = 0;       // of all list items so far
-  /// Whether an unknown name is a fault even if its value `is_unset`.
+  /// Whether an unknown name is a fault even if its value `is_ignorable`.
   bool rejects_unset = false;
 
   /// "2 error(s) decoding:\n\n* ..." or "1 error occurred: ..."; or nothing.
@@ -29,6 +29,9 @@ struct lenient_faults {
 /// Whether the value has only nulls, zeros and empty strings. Clients send the
 /// empty structs of features that they do not use.
 bool is_unset(const boost::json::value& value);
+/// Whether an unknown field with this value is ignored. A list must be empty,
+/// because even an empty item can have a meaning, as a prefix does.
+bool is_ignorable(const boost::json::value& value);
 
 /// Whether the name stands for the field: in any letter case, or with
 /// underscores between its words.

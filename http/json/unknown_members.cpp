@@ -37,7 +37,7 @@ constexpr auto unsupported_members = std::to_array<unsupported_member>({
 } // namespace
 
 void reject_unknown_member(json_field& member) {
-  if (is_unset(member.value()))
+  if (is_ignorable(member.value()))
     return;
   auto message = unknown_field(member.name());
   for (const auto& [name, reason, is_scope] : unsupported_members) {

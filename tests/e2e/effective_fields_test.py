@@ -111,7 +111,7 @@ def filtered_lists(binary):
 def unknown_fields(binary):
     node = Node(binary).start()
     empty = None, "", [], {}, 0, False, {"Inner": None}
-    for value in *empty, "x", 1, True, {"Inner": ["x"]}:
+    for value in *empty, "x", 1, True, [""], {"Inner": ["x"]}:
         new = {"Future": value}
         for path, body in (
                 ("config", {"Kind": "http-route", "Name": "r",
