@@ -379,8 +379,10 @@ void ask_next(datacenter_router_ptr self,
           [=](caf::error& why) { failed(self->system().render(why)); });
 }
 
-caf::typed_response_promise<failover_answer>
-execute(datacenter_router_ptr self, const failover_question& asked) {
+caf::typed_response_promise<failover_answer> execute(datacenter_router_ptr self,
+                                                     failover_question asked) {
+  if (token_filter_of(self).is_local(asked.query.token))
+    asked.query.token.clear();
   auto job = std::make_shared<failover>();
   job->packed.definition = model::encode(model::query_put{asked.query, false});
   job->packed.connect = asked.connect;

@@ -65,6 +65,11 @@ std::string known_hash(const storage::acl_table& ours, std::size_t which,
                            : hash_of(ours.token(id));
 }
 
+bool is_local_replica(const storage::acl_table& ours, const std::string& id) {
+  auto token = ours.token(id);
+  return token && token->local && !is_own_token(*token);
+}
+
 // Replicas of records that the primary no longer has.
 changes gone(const storage::acl_table& ours, std::size_t which,
              const std::set<std::string>& theirs) {
@@ -306,10 +311,14 @@ void on_list(acl_copier_ptr self, std::size_t which,
   std::set<std::string> theirs;
   for (auto& each : value->get_array()) {
     auto* one = each.if_object();
-    // After a rollback, nothing would delete the replica of a local token.
+    // After a rollback, nothing would delete the replica of a local token. A
+    // primary that is rolled back no longer names a token's datacenter.
     const bool is_valid_here =
         state.has_local_logins &&
-        http::text_of(each, "Datacenter") == state.datacenter;
+        (state.is_primary_upgraded
+             ? http::text_of(each, "Datacenter") == state.datacenter
+             : is_local_replica(newest->acl,
+                                http::text_of(each, "AccessorID")));
     if (!one || (http::truth_of(each, "Local") && !is_valid_here))
       continue;
     auto id = http::text_at(*one, kinds[which].id);

@@ -132,6 +132,18 @@ def outage(binary, home):
     equal(status_of(leader, first), 200)
 
 
+def check_failover(node, token, datacenter, remote):
+    remote.put("/v1/catalog/register", {
+        "Node": "far", "Address": "127.0.0.9",
+        "Service": {"Service": datacenter}}, headers=AS_ROOT)
+    query = node.http("POST", "/v1/query", {
+        "Name": f"{node.address}-{datacenter}", "Service": {
+            "Service": datacenter, "Failover": {"Datacenters": [datacenter]}}},
+        AS_ROOT).ok().json()["ID"]
+    found = node.get(f"/v1/query/{query}/execute", headers=holder(token))
+    equal(len(found["Nodes"]), 1)
+
+
 @test("a local token is anonymous in requests to other datacenters")
 def anonymous(binary, home):
     primary = server(binary, home, "dc1")
@@ -156,6 +168,7 @@ def anonymous(binary, home):
                                holder(token)).text, "anonymous token lacks")
             contains(node.http("GET", f"{path}&token=x").text, "ACL not found")
             if own != "dc3":
+                check_failover(node, token, other, sites[other])
                 equal(node.dns(f"consul.service.{other}.consul").data("A"),
                       [sites[other].address])
 
@@ -212,6 +225,10 @@ def upgrade(binary, home, released):
     until("the logout", lambda: status_of(secondary, ended) == 403)
     equal(status_of(secondary, foreign), 403)
     add_method(primary, method(west)).ok()
+    primary.binary = released
+    marker = create(primary.restart(), "token")["AccessorID"]
+    until("replication from the earlier release",
+          lambda: marker in listed(secondary, "tokens", "AccessorID"), 90)
     primary.kill()
     secondary.restart()
     for token in *tokens, new_login(secondary, east):
