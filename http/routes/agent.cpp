@@ -292,13 +292,13 @@ action agent_check_update(const call& c) {
 
 action agent_health_by_id(const call& c) {
   if (c.rest.empty())
-    return refuse(500, "Bad request: Missing serviceID");
+    return refuse(400, "Bad request: Missing serviceID");
   return ask(c, agent::health_by_id{std::string(c.rest), wants_text(c)});
 }
 
 action agent_health_by_name(const call& c) {
   if (c.rest.empty())
-    return refuse(500, "Bad request: Missing service Name");
+    return refuse(400, "Bad request: Missing service Name");
   return ask(c, agent::health_by_name{std::string(c.rest), wants_text(c)});
 }
 

@@ -21,7 +21,7 @@ action event_fire(const call& c) {
     return *other;
   event.id = c.node.make_id();
   if (auto ok = model::check_size(event); !ok)
-    return refuse(500, ok.failure().text);
+    return refuse(413, ok.failure().text);
   return agent_action{agent::fire_event{std::move(event)}, pretty(c)};
 }
 

@@ -79,7 +79,7 @@ def _(binary, home):
         "GET", "/v1/event/list").json()]
     equal(names, [f"e{number}" for number in range(44, 300)], "the last")
     refused = node.http("PUT", "/v1/event/fire/long", b"x" * 513)
-    equal(refused.status, 500)
+    equal(refused.status, 413)
     contains(refused.text, "exceeds configured limit of 512 bytes")
 
 

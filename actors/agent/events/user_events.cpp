@@ -132,7 +132,9 @@ void fire_event(user_events_ptr self,
           [event, pretty = call.pretty, respond](const error& failure) {
             respond(failure.code == errc::ok
                         ? http::render_user_event(event, pretty)
-                        : http::error_reply(500, failure.text));
+                        : http::error_reply(
+                              failure.code == errc::too_large ? 413 : 500,
+                              failure.text));
           },
           respond_with_error(self, respond));
 }

@@ -125,7 +125,7 @@ TEST_CASE("a member spreads its event, and lists it when it has heard it") {
   CHECK(fixture.list().find(R"("LTime":7)") != std::string::npos);
   fixture.outcome = fail(errc::too_large, "too long");
   answer = fixture.call(http::agent::fire_event{fixture.make("b")});
-  CHECK(answer->status == 500);
+  CHECK(answer->status == 413);
   CHECK(*answer->body == "too long");
 }
 

@@ -208,9 +208,9 @@ TEST_CASE("the health of a service is told as JSON or as one word") {
   CHECK(by_name.name == "web");
   CHECK(by_name.text);
   CHECK(at.reply("GET", "/v1/agent/health/service/id/") ==
-        "500 Bad request: Missing serviceID");
+        "400 Bad request: Missing serviceID");
   CHECK(at.reply("GET", "/v1/agent/health/service/name/") ==
-        "500 Bad request: Missing service Name");
+        "400 Bad request: Missing service Name");
 }
 
 TEST_CASE("services and checks of a namespace are refused") {

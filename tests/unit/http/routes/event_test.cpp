@@ -33,7 +33,7 @@ TEST_CASE("an event that cannot be is refused") {
   CHECK(here.reply("PUT", "/v1/event/fire/a?dc=nowhere") ==
         "500 No path to datacenter");
   CHECK(here.reply("PUT", "/v1/event/fire/a", std::string(600, 'x'))
-            .starts_with("500 1 error occurred:"));
+            .starts_with("413 1 error occurred:"));
 }
 
 TEST_CASE("events are listed by name, and waited for") {
