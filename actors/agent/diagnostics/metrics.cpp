@@ -80,6 +80,11 @@ void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
 void add_server_gauges(const agent_context& context, gauge_list& gauges) {
   auto leadership = context.published->raft.current_leadership();
   gauges.push_back({"raft.is_leader", leadership->is_leader ? 1u : 0u});
+  auto newest = context.published->state.newest();
+  // Only the leader runs their timers, and dashboards add up all servers.
+  gauges.push_back(
+      {"session_ttl.active",
+       leadership->is_leader ? newest->catalog.ttl_session_count() : 0});
   if (context.config().server) {
     gauges.push_back({"server.isLeader", leadership->is_leader ? 1u : 0u});
     gauges.push_back(
@@ -87,11 +92,6 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back(
         {"raft.fsm.lag_ms", gauge_units<std::chrono::milliseconds>(
                                 context.published->raft.apply_lag())});
-    auto newest = context.published->state.newest();
-    // Only the leader runs their timers, and dashboards add up all servers.
-    gauges.push_back(
-        {"session_ttl.active",
-         leadership->is_leader ? newest->catalog.ttl_session_count() : 0});
     gauges.push_back(
         {"state.quota.used_bytes", storage::state_memory(*newest)});
     gauges.push_back({"state.quota.limit_bytes", context.published->quota.own});
@@ -302,8 +302,9 @@ gauge_list collect_gauges(const agent_context& context,
     gauges.push_back({"xds.server.streams_waiting", load.waiting});
   }
   auto state = context.published->state.newest();
-  if (context.config().server) // a client agent has only its own records
-    add_state_gauges(*state, context.unix_seconds(), gauges);
+  // A client agent's state has only its own records, which would be misleading.
+  add_state_gauges(context.config().server ? *state : storage::state(),
+                   context.unix_seconds(), gauges);
   add_member_gauges(lan, gauges);
   add_server_gauges(context, gauges);
   add_runtime_gauges(context, gauges);
