@@ -47,6 +47,19 @@ status check_peers_can_connect(const agent_config& config) {
                    advertised + " to addresses.grpc_tls");
 }
 
+// A crash leaves this record behind, so it must still open the previous stream
+// if the token turns out to be that of another peering in the same cluster.
+model::peering gateway_route(model::peering dialer,
+                             const model::peering_ptr& previous) {
+  if (previous && !previous->secrets.active.empty() &&
+      previous->peer_server_name == dialer.peer_server_name) {
+    dialer.peer_id = previous->peer_id;
+    dialer.peer_roots = previous->peer_roots;
+    dialer.secrets = previous->secrets;
+  }
+  return dialer;
+}
+
 peering_manager::write_handler
 reply_when_written(const peering_manager::reply_handler& reply,
                    const std::string& token = {}) {
@@ -160,7 +173,7 @@ void peering_manager::establish(peer& remote, const waiting_request& call) {
   remote.failures = 0;
   remote.next_dial = {};
   if (writes_ahead)
-    put(remote, dialer, log_failure(remote));
+    put(remote, gateway_route(dialer, previous), log_failure(remote));
 }
 
 void peering_manager::finish_establishment(peer& remote,

@@ -1,6 +1,7 @@
 // The life of a peering, with a fault at every proposal, leadership check and
 // frame of either cluster.
 
+#include "http/records/peering/token.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "tests/sim/peering_world.hpp"
 #include "tests/support/certificates.hpp"
@@ -203,6 +204,21 @@ TEST_CASE("a dialer that stores the peering for its gateways survives faults") {
     mesh.peering.emplace().peer_through_mesh_gateways = true;
     change_mesh(peers.dialer, model::config_put{{"mesh", mesh}});
     peers.establish();
+  });
+}
+
+TEST_CASE("a token of another peering locks out no dialer behind gateways") {
+  sweep(false, [](world& peers) {
+    model::mesh_config mesh;
+    mesh.peering.emplace().peer_through_mesh_gateways = true;
+    change_mesh(peers.dialer, model::config_put{{"mesh", mesh}});
+    auto* plan = std::exchange(peers.time.plan, nullptr);
+    auto token = *http::decode_peering_token(peers.generate_token());
+    token.peering_id = "11111111-2222-4333-8444-555555555555";
+    peers.establish();
+    peers.time.plan = plan;
+    REQUIRE(!peers.call(peers.dialer, verb::establish,
+                        http::encode_peering_token(token)));
   });
 }
 
