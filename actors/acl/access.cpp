@@ -222,7 +222,7 @@ void access_control::doubt(const std::string& secret) {
 void access_control::learn(const std::string& secret,
                            const result<std::string>& rules,
                            std::string accessor, std::optional<span> lifetime,
-                           std::string user) {
+                           std::string user, bool is_local) {
   PRAETOR_ASSERT(rules_.asks_others);
   bool is_down = !rules && rules.failure().code != errc::denied;
   // Otherwise client agents would extend the cache of a revoked local token for
@@ -243,6 +243,7 @@ void access_control::learn(const std::string& secret,
   made.text_hash = hash;
   made.accessor = std::move(accessor);
   made.user = std::move(user);
+  made.is_local = is_local;
   made.is_told = static_cast<bool>(rules);
   made.version = 0; // of no state
   made.records = {};

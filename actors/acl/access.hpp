@@ -69,6 +69,9 @@ inline constexpr const char* accessor_header = "X-Consul-Accessor";
 /// The user of the token, if it has one.
 inline constexpr const char* user_header = "X-Praetor-User";
 
+/// Present if the token is valid in only one datacenter.
+inline constexpr const char* local_token_header = "X-Praetor-Local-Token";
+
 /// The time until the token expires, if it does, as a duration.
 inline constexpr const char* lifetime_header = "X-Consul-Token-Lifetime";
 
@@ -170,7 +173,13 @@ public:
   /// any other failure: nobody could be asked.
   void learn(const std::string& secret, const result<std::string>& rules,
              std::string accessor = {}, std::optional<span> lifetime = {},
-             std::string user = {});
+             std::string user = {}, bool is_local = false);
+  /// The secret for another datacenter: none if the primary has reported that
+  /// the token is local. `datacenter_router` recognizes only stored tokens.
+  std::string for_other_datacenter(const std::string& secret) const {
+    const auto* entry = find(secret);
+    return entry != nullptr && entry->is_local ? std::string() : secret;
+  }
   /// Has them asked again: what they said may be outdated.
   void doubt(const std::string& secret);
   /// Whether the state says what the token allows.
@@ -204,6 +213,7 @@ private:
     std::size_t text_hash = 0;          // the same
     std::string accessor;               // the same
     std::string user;                   // the same
+    bool is_local = false;              // the same
     bool is_told = false;               // the response had rules
     bool is_own = false;                // see `model::is_own_token`
     std::string unparsed_rules;         // those, if they have an error

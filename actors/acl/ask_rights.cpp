@@ -33,26 +33,27 @@ void ask_rights(caf::scheduled_actor* self, const rights_source& with,
                 http::encode_query(access->rules().datacenter);
   const bool extends_cache =
       access->rules().while_down == down_policy::extend_cache;
-  ask_keeper(self, with,
-             {.target = target,
-              .token = token,
-              .saved = extends_cache ? saved_use::always : saved_use::never},
-             [access, token,
-              then = std::move(then)](const http::api_response& response) {
-               auto saved = response.header_value(saved_answer_header);
-               auto lifetime = parse_duration(
-                   saved.empty() ? response.header_value(lifetime_header)
-                                 : saved);
-               access->learn(token,
-                             response.is_ok() ? result(response.body)
-                                              : response.failure(),
-                             response.header_value(accessor_header),
-                             lifetime ? std::optional(*lifetime) : std::nullopt,
-                             response.header_value(user_header));
-               if (!saved.empty())
-                 access->doubt(token);
-               then();
-             });
+  ask_keeper(
+      self, with,
+      {.target = target,
+       .token = token,
+       .saved = extends_cache ? saved_use::always : saved_use::never},
+      [access, token,
+       then = std::move(then)](const http::api_response& response) {
+        auto saved = response.header_value(saved_answer_header);
+        auto lifetime = parse_duration(
+            saved.empty() ? response.header_value(lifetime_header) : saved);
+        access->learn(token,
+                      response.is_ok() ? result(response.body)
+                                       : response.failure(),
+                      response.header_value(accessor_header),
+                      lifetime ? std::optional(*lifetime) : std::nullopt,
+                      response.header_value(user_header),
+                      !response.header_value(local_token_header).empty());
+        if (!saved.empty())
+          access->doubt(token);
+        then();
+      });
 }
 
 } // namespace praetor::actors

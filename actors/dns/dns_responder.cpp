@@ -169,6 +169,12 @@ bool is_foreign(const pending& job, const dns_responder_state& state) {
   return !equals_ignoring_case(job.rules->datacenter, state.rules->datacenter);
 }
 
+std::string remote_dns_token(const dns_responder_state& state,
+                             const std::string& token) {
+  const auto& access = state.help.access;
+  return access ? access->for_other_datacenter(token) : token;
+}
+
 // `done` gets an empty response after a failure.
 void send_host_query(dns_responder_ptr self, const pending& job,
                      const dns::host_query& query,
@@ -178,9 +184,10 @@ void send_host_query(dns_responder_ptr self, const pending& job,
     auto lease = acquire_forward(state, job.from);
     if (!state.help.datacenters || is_foreign(job, state) || !lease)
       return done({});
-    request(self, state.help.datacenters, at::resolve::value, query.datacenter,
-            remote_question{query.packet, job.from.via, *job.rules,
-                            token_for(state, job.from)})
+    request(
+        self, state.help.datacenters, at::resolve::value, query.datacenter,
+        remote_question{query.packet, job.from.via, *job.rules,
+                        remote_dns_token(state, token_for(state, job.from))})
         .then([done,
                lease](const remote_packet& response) { done(response.bytes); },
               [done](caf::error&) { done({}); });
@@ -263,6 +270,7 @@ void execute(dns_responder_ptr self, const pending_ptr& job,
   auto lease = acquire_forward(state, job->from);
   if (!lease)
     return send_failure(state, job->from);
+  found.query.token = remote_dns_token(state, found.query.token);
   fail_over(
       self, state.help.datacenters, std::move(found), asked,
       [self, job, lease](const model::query_found& all) {
@@ -293,7 +301,7 @@ void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
     return send_failure(state, job->from);
   request(self, state.help.datacenters, at::resolve::value, where,
           forwarded_query(state, job->from, *job->rules,
-                          token_for(state, job->from)))
+                          remote_dns_token(state, token_for(state, job->from))))
       .then(
           [self, job, lease](const remote_packet& given) {
             if (given.bytes.empty())

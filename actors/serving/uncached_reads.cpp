@@ -112,6 +112,8 @@ struct query_execution {
     found->datacenter = action->datacenter;
     if (!with->datacenters || !needs_failover(*found))
       return render(*std::move(found));
+    if (auto& token = found->query.token; with->access)
+      token = with->access->for_other_datacenter(token);
     auto done = [*this](const model::query_found& all) { render(all); };
     fail_over(call.actor(), with->datacenters, *std::move(found), action->run,
               if_awaited<model::query_found>(call, done), answer_failure(call));

@@ -113,6 +113,9 @@ struct acl_service {
       out->headers.push_back({accessor_header, accessor});
       if (!user.empty())
         out->headers.push_back({user_header, user});
+      if (auto stored = newest->acl.token_of_secret(token);
+          stored && stored->local)
+        out->headers.push_back({local_token_header, "1"});
       if (lifetime)
         out->headers.push_back({lifetime_header, format_duration(*lifetime)});
       // This makes the agent look for a server that has a leader.

@@ -167,10 +167,9 @@ def anonymous(binary, home):
             contains(node.http("PUT", f"/v1/kv/a?dc={other}", "1",
                                holder(token)).text, "anonymous token lacks")
             contains(node.http("GET", f"{path}&token=x").text, "ACL not found")
-            if own != "dc3":
-                check_failover(node, token, other, sites[other])
-                equal(node.dns(f"consul.service.{other}.consul").data("A"),
-                      [sites[other].address])
+            check_failover(node, token, other, sites[other])
+            equal(node.dns(f"consul.service.{other}.consul").data("A"),
+                  [sites[other].address])
 
 
 @test("a secondary shares the primary's auth methods until it replicates")
