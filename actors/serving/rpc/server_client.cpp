@@ -306,8 +306,9 @@ void on_server_list(server_client_ptr self, const server_list& known) {
     notify_listeners(self);
   shuffle(state);
   if (has_new_server)
-    state.outage.detector.on_new_servers(state.time->now());
-  check_servers(self, has_new_server);
+    check_new_servers(self);
+  else
+    check_servers(self);
 }
 
 void tick(server_client_ptr self) {

@@ -227,6 +227,7 @@ error unreachable_servers(const server_client_state& state);
 void start_outage_checks(server_client_ptr self);
 /// Starts a round of probes. Only `is_news` shortens the pause between two.
 void check_servers(server_client_ptr self, bool is_news = false);
+void check_new_servers(server_client_ptr self);
 void on_history_due(server_client_ptr self);
 void on_outage_tick(server_client_ptr self);
 /// Returns true if the request must not be sent now. It has then been answered,

@@ -170,6 +170,12 @@ void release_parked(server_client_ptr self) {
   });
 }
 
+void plan_outage_tick(server_client_ptr self) {
+  if (!std::exchange(self->state.outage.is_ticking, true))
+    self->state.time->remind(self, agent::outage_detector::probe_spacing,
+                             at::expire::value);
+}
+
 void continue_outage_check(server_client_ptr self) {
   auto& state = self->state;
   auto& outage = state.outage;
@@ -187,9 +193,8 @@ void continue_outage_check(server_client_ptr self) {
   report_outage(self);
   suspend_futile_syncs(self);
   release_parked(self);
-  if (outage.detector.is_active() && !std::exchange(outage.is_ticking, true))
-    state.time->remind(self, agent::outage_detector::probe_spacing,
-                       at::expire::value);
+  if (outage.detector.is_active())
+    plan_outage_tick(self);
 }
 
 error outage_error(const server_client_state& state) {
@@ -234,6 +239,19 @@ void check_servers(server_client_ptr self, bool is_news) {
     return;
   detector.suspect(state.time->now());
   continue_outage_check(self);
+}
+
+void check_new_servers(server_client_ptr self) {
+  auto& state = self->state;
+  if (!state.saved)
+    return;
+  state.outage.detector.on_new_servers(state.time->now());
+  // A join announces the servers one by one, and each may come first for a
+  // moment. Probing at once would open a connection to most of them.
+  if (state.outage.detector.level() == service_level::full)
+    plan_outage_tick(self);
+  else
+    continue_outage_check(self);
 }
 
 void on_history_due(server_client_ptr self) {

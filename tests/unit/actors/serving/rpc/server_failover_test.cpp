@@ -256,5 +256,29 @@ TEST_CASE_FIXTURE(failover_fixture,
   CHECK(response_of(write).failure.code == errc::in_doubt);
 }
 
+TEST_CASE("an agent that joins contacts only one of the servers") {
+  tests::actor_world world;
+  fake_servers servers;
+  auto parts = std::make_shared<server_client_parts>();
+  parts->readers = std::make_shared<shared_state>();
+  parts->time = &world.time;
+  parts->carrier = &servers;
+  parts->saved = std::make_shared<saved_answers>(saved_answer_settings());
+  auto agent = world.spawn(server_client, std::move(parts));
+  server_list known;
+  for (const auto* name : {"a", "b", "c", "d", "e"}) {
+    auto& server = servers.by_address[name];
+    server.actor = world.stand_in<caf::actor>(
+        [&server](auto* self) { return server.handlers(self); });
+    auto& record = known.servers.emplace_back();
+    record.id = record.address = name;
+    world.tell(agent, at::update::value, known);
+  }
+  world.pass(1s);
+  CHECK(std::ranges::count_if(servers.by_address, [](const auto& entry) {
+          return entry.second.requests > 0;
+        }) == 1);
+}
+
 } // namespace server_failover_test
 } // namespace praetor::actors
