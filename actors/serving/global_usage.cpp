@@ -68,6 +68,7 @@ void respond_with_global_usage(const open_request& call,
     survey->question.target += "?stale";
   survey->question.token = query.options.token;
   survey->source = source_of(with, query.options, local);
+  survey->source.tells_consistency = query.tells_consistency;
   survey->pretty = query.pretty;
   survey->add(query.datacenter, *local.body);
   if (with.datacenters)

@@ -212,7 +212,7 @@ action intention_match(const call& c) {
                   "'by' parameter must be one of 'source' or 'destination'");
   if (!c.from.has_query("name"))
     return lacks("name");
-  auto asked = read(c, query_kind::intention_match, intention_reads);
+  auto asked = read(c, query_kind::intention_match, {});
   auto* wanted = std::get_if<read_action>(&asked);
   model::intention_selector selector{.by_source = by == "source"};
   for (auto& [key, value] : c.from.query) {

@@ -157,7 +157,7 @@ action operator_watchers(const call& c) {
 }
 
 action operator_usage(const call& c) {
-  auto asked = read(c, model::query_kind::usage, {.tells_consistency = false});
+  auto asked = read(c, model::query_kind::usage, {});
   auto* read = std::get_if<read_action>(&asked);
   if (!read)
     return asked;
