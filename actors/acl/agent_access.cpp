@@ -144,11 +144,15 @@ public:
   }
   status operator()(const http::agent::keyring& x) const {
     bool reads = x.verb == http::agent::keyring::verb_of::list;
-    if (who_.allows(resource::keyring, reads ? access::read : access::write))
+    auto allowed =
+        require(who_, resource::keyring, reads ? access::read : access::write);
+    if (allowed)
       return {};
-    return fail(errc::bad_input, reads
-                                     ? "Reading keyring denied by ACLs"
-                                     : "Modifying keyring denied due to ACLs");
+    // Scripts may match these texts, which earlier releases sent on their own.
+    auto denial = allowed.failure();
+    denial.text += reads ? " (Reading keyring denied by ACLs)"
+                         : " (Modifying keyring denied due to ACLs)";
+    return denial;
   }
 
   // -- the mesh ---------------------------------------------------------------

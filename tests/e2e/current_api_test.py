@@ -277,5 +277,34 @@ def locality_permission(binary):
              403, "node:write")
 
 
+@test("invalid ACL requests get the error texts of current Consul")
+def acl_error_texts(binary):
+    node = Node(binary, config=DENY).start()
+    lowercase = "has an invalid name. Only lowercase alphanumeric characters"
+    for request, body, status, text in (
+            ("POST logout", None, 403,
+             "Permission denied: token wasn't created via login"),
+            ("PUT token", {"ServiceIdentities": [{"ServiceName": "Web"}]},
+             500, lowercase),
+            ("PUT role", {"Name": "r", "NodeIdentities": [
+                {"NodeName": "Db", "Datacenter": "dc1"}]}, 500, lowercase),
+            ("PUT policy", {"Name": "a b"}, 500, "characters, a single '/',")):
+        method, path = request.split()
+        rejected(node.http(method, f"/v1/acl/{path}", body, ROOT), status, text)
+    node.put("/v1/acl/policy", {"Name": "a" * 127 + "/"}, headers=ROOT)
+
+
+@test("a keyring denial has status 403, and both the current and the old text")
+def keyring_denial(binary):
+    node = Node(binary, config=DENY).start()
+    for method, body, access, old_text in (
+            ("GET", None, "read", "Reading keyring denied by ACLs"),
+            ("POST", {"Key": "A" * 22 + "=="}, "write",
+             "Modifying keyring denied due to ACLs")):
+        response = node.http(method, "/v1/operator/keyring", body)
+        rejected(response, 403, f"lacks permission 'keyring:{access}'")
+        contains(response.text, old_text)
+
+
 if __name__ == "__main__":
     main()

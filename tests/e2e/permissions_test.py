@@ -103,13 +103,13 @@ def fits(row, expected, response):
         return fits(row, UNKNOWN, response) or fits(row, anonymous, response)
     if expected == ALLOWED:
         return status in row.allowed and (row.shows in text or not row.filtered)
-    is_denial = bool(re.search("Permission denied|keyring denied", text))
+    is_denial = "Permission denied" in text
     if expected == UNKNOWN:
         if row.needs == OPEN and status in row.allowed:
             return True
         if row.request == "POST /v1/acl/logout" and status == 401:  # no token
             return "Supplied token does not exist" in text
-        # Consul 1.8.7 responds with 500 to an event with an unknown token.
+        # Consul responds with 500 to an event with an unknown token.
         statuses = (403, 500) if "/event/fire/" in row.request else (403,)
         return status in statuses and (
             "ACL not found" in text or row.needs == NEVER)
@@ -168,6 +168,8 @@ class Walk:
             return "has the token's secret"
         if row.needs == NEVER:  # no permission would help
             return not text.startswith("Permission denied: ") and "is missing"
+        if "/keyring" in row.request:  # it ends with the text of old releases
+            text = re.sub(r" \(\w+ keyring denied [\w ]+\)$", "", text)
         denial = DENIAL.fullmatch(text)
         if not denial:
             return "has the wrong form"

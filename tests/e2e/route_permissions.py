@@ -452,12 +452,11 @@ rows((f"PUT /v1/operator/node/maintenance?{INSTANCE}&enable=true",
      witness="/v1/health/service/$name")
 rows(("PUT /v1/operator/node/deregister?node=$node", "node:write agent:write"),
      witness="/v1/agent/members", destructive=True)
-# As in Consul 1.8.7, a denial has the status 500.
-rows(("GET /v1/operator/keyring", "keyring:read"), scope=SERVER, denied=500)
+rows(("GET /v1/operator/keyring", "keyring:read"), scope=SERVER)
 rows(("POST /v1/operator/keyring", "keyring:write", {"Key": "$new_gossip_key"}),
      ("PUT /v1/operator/keyring", "keyring:write", {"Key": "$gossip_key"}),
      ("DELETE /v1/operator/keyring", "keyring:write", {"Key": "$gossip_key"}),
-     scope=SERVER, witness="/v1/operator/keyring", denied=500)
+     scope=SERVER, witness="/v1/operator/keyring")
 
 # -- ACLs
 

@@ -56,7 +56,8 @@ void tidy(std::vector<model::node_identity>& all) {
 status take_identities(model::acl_grants& grants, const std::string& of,
                        bool is_local) {
   constexpr const char* invalid =
-      "an invalid name. Only alphanumeric characters, '-' and '_' are allowed";
+      "an invalid name. Only lowercase alphanumeric characters, '-' and '_' "
+      "are allowed";
   for (auto& one : grants.services) {
     if (one.service.empty())
       return bad_input("Service identity is missing the service name field on "
@@ -136,7 +137,10 @@ status acl_changer::operator()(const model::acl_policy_put& asked) {
     if (auto fault = model::policy_name_fault(made); !fault.empty())
       return bad_input("Invalid Policy: " + fault);
   } else if (!model::is_acl_name(made.name, model::acl_policy_name_max)) {
-    return bad_input(std::string("Invalid Policy: ") + bad_name_text);
+    // A name with one slash has no fault, except under these older rules.
+    auto fault = model::policy_name_fault(made);
+    return bad_input("Invalid Policy: " +
+                     (fault.empty() ? bad_name_text : fault));
   }
   auto namesake = on_.policy_named(made.name);
   if (asked.must_exist) {

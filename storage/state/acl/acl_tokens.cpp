@@ -285,8 +285,7 @@ status acl_changer::log_out(const model::acl_remove& asked) {
   if (!found)
     return token_not_found();
   if (found->auth_method.empty())
-    return permission_denied("only a token that was "
-                             "created by a login can log out");
+    return permission_denied("token wasn't created via login");
   PRAETOR_ASSERT(!asked.id.empty());
   erase(*found);
   return {};
