@@ -3,6 +3,7 @@
 #include "actors/config/definitions.hpp"
 #include "actors/config/fallbacks.hpp"
 #include "actors/config/settings.hpp"
+#include "http/json/key_hints.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
@@ -85,7 +86,9 @@ status read_settings(const json::object& from, config_draft& into) {
   std::sort(errors.begin(), errors.end());
   std::sort(log.unknown_keys.begin(), log.unknown_keys.end());
   for (auto& path : log.unknown_keys)
-    errors.push_back("invalid config key " + path + hint_for(path, log));
+    errors.push_back("invalid config key " + path +
+                     http::invisible_character_hint(path) +
+                     hint_for(path, log));
   if (!errors.empty())
     return fail(errc::bad_input, list_errors(errors));
   for (auto& one : log.bad_values)

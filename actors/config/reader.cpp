@@ -1,5 +1,6 @@
 #include "actors/config/reader.hpp"
 
+#include "http/json/key_hints.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/strings.hpp"
@@ -115,8 +116,10 @@ const json::value* section_reader::find(std::string_view key, bool wants_list) {
 
 void section_reader::mismatch(const std::string& path, const char* wanted,
                               const json::value& found) {
-  note(log_.wrong_types, {path, std::string("expected ") + wanted + ", found " +
-                                    describe_type(found)});
+  note(log_.wrong_types,
+       {path, std::string("expected ") + wanted + ", found " +
+                  describe_type(found) +
+                  (found.is_array() ? http::repeated_block_hint(path) : "")});
 }
 
 bool section_reader::read_text(const json::value& value,

@@ -3,6 +3,7 @@
 #include "http/cli/text.hpp"
 #include "http/client/settings.hpp"
 #include "http/json/hcl.hpp"
+#include "http/json/key_hints.hpp"
 #include "http/json/members.hpp"
 #include "http/message.hpp"
 #include "http/records/definitions/definition_translator.hpp"
@@ -45,13 +46,19 @@ result<json::object> object_in(std::string_view text) {
   return std::move(parsed->get_object());
 }
 
-result<std::vector<json::value>> read_service_file(const std::string& name) {
+result<std::vector<json::value>> read_service_file(const std::string& name,
+                                                   std::ostream& notes) {
   auto text = client::read_text(name);
   if (!text)
     return fail(errc::io,
                 "config: Open failed on " + name + ". " + text.failure().text);
   auto parsed = has_ending(name, ".hcl") ? parse_hcl(*text) : object_in(*text);
-  auto found = parsed ? services_in(*parsed) : parsed.failure();
+  std::vector<std::string> wrong_types;
+  auto found = parsed ? services_in(*parsed, &wrong_types) : parsed.failure();
+  // Not errors, because deregistration ignores most fields.
+  for (const auto& problem : wrong_types)
+    notes << "Warning: " << printable(name) << ": " << printable(problem)
+          << '\n';
   if (!found)
     return bad_input("failed to parse " + name + ": " + found.failure().text);
   return found;
@@ -89,10 +96,13 @@ json::value with_one_list_of_checks(json::value service) {
 
 } // namespace
 
-result<std::vector<json::value>> services_in(const json::object& settings) {
+result<std::vector<json::value>>
+services_in(const json::object& settings,
+            std::vector<std::string>* wrong_types) {
   definition_translator translator;
   std::vector<json::value> out;
   bool has_others = false;
+  std::string hint;
   for (const auto& member : settings) {
     // Configuration files are read without regard to letter case.
     std::string_view name = member.key();
@@ -104,15 +114,20 @@ result<std::vector<json::value>> services_in(const json::object& settings) {
       for (const auto& one : items_of(all))
         out.push_back(with_one_list_of_checks(one));
     } else {
+      if (hint.empty())
+        hint = invisible_character_hint(name);
       has_others = has_others || !(equals_ignoring_case(name, "check") ||
                                    equals_ignoring_case(name, "checks"));
     }
   }
+  if (wrong_types != nullptr)
+    *wrong_types = translator.wrong_types();
   if (!translator.errors().empty())
     return definition_errors(translator.errors());
   if (out.empty() && has_others)
     return bad_input("no service is defined: use the key \"service\" for one "
-                     "service or \"services\" for a list");
+                     "service or \"services\" for a list" +
+                     hint);
   std::erase_if(out, [](const json::value& one) { return one.is_null(); });
   return out;
 }
@@ -125,7 +140,7 @@ read_service_files(const std::vector<std::string>& paths, std::ostream& notes) {
       if (!has_ending(file, ".json") && !has_ending(file, ".hcl")) {
         std::error_code ignored;
         if (!files::exists(file, ignored))
-          return read_service_file(file); // says that it is not there
+          return read_service_file(file, notes); // says that it is not there
         if (file == path)
           return fail(errc::unsupported,
                       "config: unknown format of " + file +
@@ -134,7 +149,7 @@ read_service_files(const std::vector<std::string>& paths, std::ostream& notes) {
               << ", extension must be .hcl or .json\n";
         continue;
       }
-      auto found = read_service_file(file);
+      auto found = read_service_file(file, notes);
       if (!found)
         return found;
       all.insert(all.end(), found->begin(), found->end());

@@ -21,6 +21,7 @@ read_service_files(const std::vector<std::string>& paths, std::ostream& notes);
 
 /// The services of one file's text; the errors are those of Consul.
 result<std::vector<boost::json::value>>
-services_in(const boost::json::object& settings);
+services_in(const boost::json::object& settings,
+            std::vector<std::string>* wrong_types = nullptr);
 
 } // namespace praetor::http::cli

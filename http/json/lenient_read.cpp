@@ -1,5 +1,6 @@
 #include "http/json/lenient_read.hpp"
 
+#include "http/json/key_hints.hpp"
 #include "http/options.hpp"
 #include "http/scope.hpp"
 #include "protocol/base/ascii.hpp"
@@ -106,7 +107,8 @@ void lenient_reader::reject(std::string_view key,
                             std::string_view reason) const {
   auto at = (path_.empty() ? "" : path_ + ".") + std::string(key);
   faults_.unknown.push_back("invalid config key " + in_quotes(at) +
-                            (reason.empty() ? "" : ", ") + std::string(reason));
+                            (reason.empty() ? "" : ", ") + std::string(reason) +
+                            invisible_character_hint(key));
 }
 
 bool lenient_reader::count_item(const std::string& at, std::size_t bytes) {

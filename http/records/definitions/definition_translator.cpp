@@ -1,6 +1,7 @@
 #include "http/records/definitions/definition_translator.hpp"
 
 #include "http/json/free_form.hpp"
+#include "http/json/key_hints.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
@@ -93,10 +94,30 @@ struct definition_translator::visitor {
     return translator.block_list(value, fields, path);
   }
 
+  bj::value expect(bool has_type, const char* type) const {
+    if (!has_type && !value.is_null())
+      translator.wrong_types_.push_back(
+          "wrong type for " + path + ": expected " + type +
+          (value.is_string() ? ", found a quoted string" : ""));
+    return value;
+  }
+
   /// Scalars and lists of strings are the same in files and in the API.
   template <class Scalar>
   bj::value operator()(Scalar) const {
     return value;
+  }
+  bj::value operator()(int*) const {
+    return expect(value.is_number(), "an integer");
+  }
+  bj::value operator()(bool*) const {
+    return expect(value.is_bool(), "true or false");
+  }
+  bj::value operator()(std::string*) const {
+    return expect(value.is_string(), "a string");
+  }
+  bj::value operator()(std::vector<std::string>*) const {
+    return expect(value.is_array(), "a list of strings");
   }
   bj::value operator()(schema::header_map*) const {
     return unwrap_block(value);
@@ -191,9 +212,10 @@ bj::value definition_translator::block(const bj::value& value,
   const auto& unwrapped = unwrap_block(value);
   if (!unwrapped.is_object()) {
     if (!unwrapped.is_null())
-      errors_.push_back("'" + path + "' expected a map, got '" +
-                        (unwrapped.is_array() ? "slice" : "a plain value") +
-                        "'");
+      errors_.push_back(
+          "'" + path + "' expected a map, got '" +
+          (unwrapped.is_array() ? "slice" : "a plain value") + "'" +
+          (unwrapped.is_array() ? repeated_block_hint(path) : ""));
     return nullptr;
   }
   bj::object translated;
@@ -203,7 +225,8 @@ bj::value definition_translator::block(const bj::value& value,
       return has_file_key(candidate, member.key());
     });
     if (field == fields.end())
-      errors_.push_back("invalid config key " + member_path);
+      errors_.push_back("invalid config key " + member_path +
+                        invisible_character_hint(member.key()));
     else if (!field->api_key.empty())
       translated[field->api_key] =
           field_value(member.value(), field->target, member_path);

@@ -28,6 +28,8 @@ public:
 
   /// In Consul's wording and in the order of the file.
   const std::vector<std::string>& errors() const { return errors_; }
+  /// Values that the API will reject, with their keys as the file spells them.
+  const std::vector<std::string>& wrong_types() const { return wrong_types_; }
 
 private:
   struct visitor;
@@ -40,6 +42,7 @@ private:
                                 const std::string& path);
 
   std::vector<std::string> errors_;
+  std::vector<std::string> wrong_types_;
   bool in_sidecar_ = false;
 };
 

@@ -121,7 +121,8 @@ TEST_CASE("service may be a list of one, not of two") {
   std::string why;
   read(R"({"service":[{"name":"a"},{"name":"b"}]})", &why);
   CHECK(why == "1 error occurred:\n\t* wrong type for service: expected an "
-               "object, found a list\n\n");
+               "object, found a list\n\t  Only one \"service\" block is "
+               "allowed here. To define several, use \"services\".\n\n");
 }
 
 TEST_CASE("unknown keys of definitions are told with their paths") {

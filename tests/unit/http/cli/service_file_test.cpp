@@ -60,8 +60,10 @@ TEST_CASE("a key that nobody knows is named with its place") {
                      "\t* invalid config key service.checks[1].check_id\n\n");
   CHECK(spelled(R"({"service": [{"name": "a"}, {"name": "b"}]})")
             .failure()
-            .text == "1 error occurred:\n"
-                     "\t* 'service' expected a map, got 'slice'\n\n");
+            .text ==
+        "1 error occurred:\n"
+        "\t* 'service' expected a map, got 'slice'\n\t  Only one \"service\" "
+        "block is allowed here. To define several, use \"services\".\n\n");
 }
 
 TEST_CASE("a file without a service is refused, unless it has checks only") {
