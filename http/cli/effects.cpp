@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <set>
+#include <thread>
 
 namespace praetor::http::cli {
 namespace {
@@ -181,16 +182,26 @@ std::string read_leader_id(const client::client& api) {
 }
 
 // The leader responds when a new term begins, before the election is decided.
-void check_leader_transfer(call& c, const client::client& api,
-                           const std::string& previous,
-                           const std::string& wanted) {
+status check_leader_transfer(const client::client& api,
+                             const std::string& previous,
+                             const std::string& wanted) {
+  const auto deadline =
+      std::chrono::steady_clock::now() + std::chrono::seconds(15);
   auto leader = read_leader_id(api);
+  while (leader.empty() && std::chrono::steady_clock::now() < deadline) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    leader = read_leader_id(api);
+  }
   if (leader.empty())
-    c.warn("the leader has stepped down, but no new leader is known yet");
-  else if (leader == previous)
-    c.warn("leadership has not moved: server " + leader + " was elected again");
-  else if (!wanted.empty() && leader != wanted)
-    c.warn("server " + leader + " was elected instead of " + wanted);
+    return fail(errc::in_doubt, "the leader has stepped down, but no new "
+                                "leader is known after 15 seconds");
+  if (wanted.empty() ? leader != previous : leader == wanted)
+    return {};
+  if (leader == previous)
+    return fail(errc::conflict, "leadership has not moved: server " + leader +
+                                    " was elected again");
+  return fail(errc::conflict,
+              "server " + leader + " was elected instead of " + wanted);
 }
 
 } // namespace praetor::http::cli

@@ -29,9 +29,9 @@ void check_join(call& c, const client::client& api, bool wan);
 
 /// The leader's ID. Empty if it is unknown.
 std::string read_leader_id(const client::client& api);
-/// `wanted` is empty if any other server may lead.
-void check_leader_transfer(call& c, const client::client& api,
-                           const std::string& previous,
-                           const std::string& wanted);
+/// Waits for the election. `wanted` is empty if any other server may lead.
+status check_leader_transfer(const client::client& api,
+                             const std::string& previous,
+                             const std::string& wanted);
 
 } // namespace praetor::http::cli

@@ -93,7 +93,7 @@ def commands(binary, home):
         ("force-leave worker", "")])
 
 
-@test("transfer-leader warns unless the intended server was elected")
+@test("transfer-leader fails unless the intended server was elected")
 def transfer(binary):
     leaders = []
 
@@ -114,13 +114,14 @@ def transfer(binary):
 
     address = random_address()
     with serving(http.server.ThreadingHTTPServer((address, 8500), Agent)):
-        for winner, warning in (("a", "has not moved"), ("b", ""),
-                                ("c", "instead of b"), ("", "no new leader")):
-            leaders[:] = ["a", winner]
+        for winner, error in (("a", "has not moved"), ("b", ""),
+                              ("c", "instead of b")):
+            leaders[:] = ["a", "", winner]
             output = run(binary, "operator", "raft", "transfer-leader", "-id=b",
-                         f"-http-addr={address}:8500").ok()
-            equal(output.out, "Success\n")
-            (contains if warning else equal)(output.err, warning)
+                         f"-http-addr={address}:8500")
+            equal((output.code, output.out),
+                  (1, "") if error else (0, "Success\n"))
+            (contains if error else equal)(output.err, error)
 
 
 @test("validate and reload reject an unusable certificate, and an agent still "

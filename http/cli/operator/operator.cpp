@@ -266,8 +266,9 @@ int raft_transfer_leader(call& c) {
   auto previous = read_leader_id(*api);
   auto response = fetch(*api, request);
   if (response && truth_of(*response, "Success")) {
-    check_leader_transfer(c, *api, previous, id);
-    return c.say("Success");
+    auto elected = check_leader_transfer(*api, previous, id);
+    return elected ? c.say("Success")
+                   : c.refuse("Failed to transfer leadership", elected);
   }
   return c.refuse("Failed to transfer leadership: " +
                   (response ? compact(*response) : response.failure().text));
