@@ -1,5 +1,6 @@
 #include "http/client/client.hpp"
 
+#include "http/client/causes.hpp"
 #include "http/client/curl.hpp"
 #include "http/options.hpp"
 #include "http/record_path.hpp"
@@ -112,6 +113,8 @@ std::string reason(CURL* handle, CURLcode code, const settings& how,
     return "dial tcp: lookup " + host_without_port(how.host) + ": no such host";
   case CURLE_GOT_NOTHING:
   case CURLE_RECV_ERROR:
+    if (auto alert = received_alert(detail); !alert.empty())
+      return "EOF: remote error: tls: " + alert;
     return "EOF";
   case CURLE_PEER_FAILED_VERIFICATION:
     return refused_certificate(handle, how, detail);
@@ -275,7 +278,7 @@ std::string escape_query(std::string_view text) {
 error unexpected(const response& got) {
   return fail(errc::conflict,
               "Unexpected response code: " + std::to_string(got.status) + " (" +
-                  got.body + ")");
+                  (got.cause.empty() ? got.body : got.cause) + ")");
 }
 
 std::string_view denial_in(std::string_view message) {
@@ -288,6 +291,8 @@ std::string_view denial_in(std::string_view message) {
 }
 
 std::string explanation_of(const response& got) {
+  if (!got.cause.empty())
+    return got.cause;
   return printable(without_remote_prefix(trimmed(got.body)));
 }
 
@@ -387,10 +392,16 @@ result<response> client::call(const request& what,
                     std::to_string(what.response_bytes_max) + " bytes");
   if (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_WRITE_ERROR)
     return fail(errc::unavailable, "the request was canceled");
+  std::string failure;
   if (code != CURLE_OK)
-    return fail(errc::io,
-                method_word(what.method) + " \"" + without_secrets(url(what)) +
-                    "\": " + reason(handle.get(), code, how_, detail));
+    failure = method_word(what.method) + " \"" + without_secrets(url(what)) +
+              "\": " + reason(handle.get(), code, how_, detail);
+  if (how_.observer)
+    how_.observer(
+        {what, t.got, failure, classify_transfer(handle.get(), code, detail)});
+  if (code != CURLE_OK)
+    return fail(errc::io, failure);
+  t.got.cause = cause_of_status(how_, what, t.got);
   return std::move(t.got);
 }
 

@@ -55,6 +55,30 @@ struct response {
   long status = 0;
   std::string body;
   std::map<std::string, std::string> headers; // names in lower case
+  /// Explains a redirect, or an error that has no body.
+  std::string cause = {};
+};
+
+/// Why a request has no response, if the caller's settings may be the reason.
+enum class transport_fault : unsigned char {
+  none,
+  malformed_address,
+  unknown_host,
+  unreachable,
+  closed,
+  not_tls,
+  server_untrusted,
+  server_expired,
+  server_name,
+  client_rejected,
+};
+
+/// A finished request, for `settings::observer`.
+struct exchange {
+  const request& sent;
+  const response& received;
+  std::string_view failure; // empty if the response is complete
+  transport_fault fault;
 };
 
 /// A libcurl handle with the connections that earlier calls have left open.

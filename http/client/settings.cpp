@@ -47,7 +47,10 @@ status split_address(std::string address, settings& out) {
     return {};
   }
   if (scheme != "http" && scheme != "https")
-    return fail(errc::bad_input, "Unknown protocol scheme: " + scheme);
+    return fail(
+        errc::bad_input,
+        "Unknown protocol scheme: " + scheme +
+            " (the address must begin with http://, https:// or unix://)");
   // Who asked for TLS is never led back to plain text.
   if (scheme == "https")
     out.scheme = scheme;
@@ -83,7 +86,7 @@ status read_authorities(const std::string& file, settings& out) {
     return {};
   auto files = list_files(out.ca_path);
   if (!files)
-    return files.failure();
+    return fail(files.failure().code, files.failure().text + " (the CA path)");
   for (auto& one : *files)
     if (auto ok = add_authorities(one, "Error loading file from CAPath",
                                   "Error loading CA Path", out);
@@ -99,7 +102,11 @@ status check_own(const settings& out) {
     return fail(errc::bad_input,
                 "both client cert and client key must be provided");
   auto pair = read_key_pair(out.client_cert, out.client_key);
-  return pair ? status() : status(pair.failure());
+  if (pair)
+    return {};
+  return fail(pair.failure().code,
+              pair.failure().text + " (client certificate " + out.client_cert +
+                  ", client key " + out.client_key + ")");
 }
 
 } // namespace

@@ -33,6 +33,8 @@ struct overrides {
   std::optional<std::string> data_dir = {};
 };
 
+struct exchange;
+
 struct settings {
   std::string scheme = "http";
   std::string host = "127.0.0.1:8500"; // host:port; unused with a socket
@@ -62,6 +64,8 @@ struct settings {
   /// commands pass `token` on to other programs.
   std::string admin_token = {};
   bool is_client_owner = false; // `admin_token` is valid only for that agent
+  /// Called after each request, on the thread that made it.
+  std::function<void(const exchange&)> observer = {};
 };
 
 /// A variable of the environment, or nothing.

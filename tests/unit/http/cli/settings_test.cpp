@@ -35,7 +35,8 @@ TEST_CASE("an address may have a scheme, and a socket a path") {
   CHECK(with("https://a:1/").host == "a:1");
   CHECK(with("unix:///tmp/s").socket_path == "/tmp/s");
   auto bad = resolve({}, made_of({{"CONSUL_HTTP_ADDR", "ftp://a"}}));
-  CHECK(bad.failure().text == "Unknown protocol scheme: ftp");
+  CHECK(bad.failure().text.starts_with(
+      "Unknown protocol scheme: ftp (the address"));
 }
 
 TEST_CASE("a path prefix is not a part of the host") {
@@ -109,13 +110,14 @@ TEST_CASE("what is wrong with certificates is told before any call") {
         "both client cert and client key must be provided");
   CHECK(failure({{"CONSUL_CLIENT_CERT", "/nonexistent"},
                  {"CONSUL_CLIENT_KEY", "/nonexistent"}}) ==
-        "open /nonexistent: no such file or directory");
+        "open /nonexistent: no such file or directory (client certificate "
+        "/nonexistent, client key /nonexistent)");
   CHECK(failure({{"CONSUL_CACERT", "/nonexistent"}}) ==
         "Error loading CA File: open /nonexistent: no such file or directory");
   CHECK(failure({{"CONSUL_CACERT", "/dev/null"}}) ==
         "Error loading CA File: Couldn't parse PEM in: /dev/null");
   CHECK(failure({{"CONSUL_CAPATH", "/nonexistent"}}) ==
-        "lstat /nonexistent: no such file or directory");
+        "lstat /nonexistent: no such file or directory (the CA path)");
 }
 
 TEST_CASE("URLs are escaped as Go escapes them, queries sorted by name") {
