@@ -103,10 +103,10 @@ std::string pool_text(const json::value& pool, const char* which) {
   auto segment = text_of(pool, "Segment");
   if (!segment.empty())
     name += " [" + segment + "]";
-  auto out = name + ":\n";
+  auto out = printable(name) + ":\n";
   const auto& keys = member_of(pool, which);
   for (const auto& key : fields_of(keys))
-    out += "  " + std::string(key.key()) + " [" +
+    out += "  " + printable(key.key()) + " [" +
            std::to_string(number_of(keys, std::string(key.key()))) + "/" +
            std::to_string(number_of(pool, "NumNodes")) + "]\n";
   return out;

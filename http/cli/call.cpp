@@ -1,7 +1,9 @@
 #include "http/cli/call.hpp"
 
+#include "http/cli/error_hints.hpp"
 #include "http/cli/examples.hpp"
 #include "http/cli/output_format.hpp"
+#include "http/cli/terminal.hpp"
 #include "http/cli/text.hpp"
 #include "http/cli/unsupported.hpp"
 #include "http/client/local_admin.hpp"
@@ -11,6 +13,7 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/errors.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <istream>
 #include <iterator>
@@ -62,24 +65,14 @@ bool is_for_local_agent(const command& what) {
   return false;
 }
 
-// Follows the precedence of client::resolve.
-std::string token_origin(const client::overrides& flags,
-                         const client::settings& used) {
-  if (!used.admin_token.empty())
-    return "the host's token for local administration";
-  if (used.token.empty())
-    return "the agent's default token, because no token was given";
-  if (!flags.token_file.value_or("").empty())
-    return "the token from -token-file";
-  if (!flags.token.value_or("").empty())
-    return "the token from -token";
-  const auto env = client::process_environment();
-  const bool has_file =
-      !flags.token_file &&
-      !client::look_up(env, "HTTP_TOKEN_FILE").value_or("").empty();
-  const std::string name = has_file ? "HTTP_TOKEN_FILE" : "HTTP_TOKEN";
-  const bool is_own = env("PRAETOR_" + name) == client::look_up(env, name);
-  return (is_own ? "the token from PRAETOR_" : "the token from CONSUL_") + name;
+// Their arguments include the flags of another program, or of the agent.
+bool passes_flags_on(const command& what) {
+  for (std::string_view path :
+       {"cluster init", "cluster join", "connect envoy", "exec",
+        "kubernetes server", "lock", "migrate host", "validate", "watch"})
+    if (path == what.path)
+      return true;
+  return false;
 }
 
 } // namespace
@@ -206,21 +199,62 @@ client::client* call::connect(const char* problem) {
     settings->name_space.clear();
   for (const auto& warning : settings->warnings)
     to.err << "[WARN] " << warning << '\n';
+  hints_ = std::make_shared<error_hints>(how, *settings, is_terminal(to.err));
+  settings->observer = [hints = hints_](const client::exchange& exchange) {
+    hints->observe(exchange);
+  };
   return &client_.emplace(std::move(*settings));
 }
 
+// Scripts that were written for Consul may compare the whole message.
+bool call::prints_hints() const {
+  return client_ && (self.command != "consul" || is_terminal(to.err));
+}
+
 int call::refuse(const std::string& text) {
-  to.err << text << '\n';
-  // Scripts that were written for Consul may compare the whole message.
-  if (client_ && self.command != "consul" &&
-      is_token_not_found(client::denial_in(text)))
-    to.err << "The request used " << token_origin(how, client_->how()) << ".\n";
+  to.err << terminal_text(text) << '\n';
+  if (prints_hints()) {
+    const auto denial = client::denial_in(text);
+    if (is_token_not_found(denial) ||
+        (is_permission_denied(denial) && is_terminal(to.err)))
+      to.err << "The request used " << token_origin(how, client_->how())
+             << ".\n";
+    else if (auto hint = hints_->take(text); !hint.empty())
+      to.err << hint << '\n';
+  }
   to.err << std::flush;
   return 1;
 }
 
 void call::warn(const std::string& text) {
   refuse("Warning: " + printable(text));
+}
+
+void call::advise(const std::string& text) {
+  if (is_terminal(to.err))
+    to.err << printable(text) << '\n' << std::flush;
+}
+
+void call::warn_of_hidden_results() {
+  if (prints_hints() && hints_->may_be_filtered())
+    warn("ACLs may hide results from " + token_origin(how, client_->how()));
+}
+
+// The flag's value is not printed, because it may be a token.
+void call::warn_of_late_flag(bool has_failed) {
+  if (passes_flags_on(what_) || std::ranges::count(words_, "--") > 0 ||
+      (!has_failed && !has_read_arguments_))
+    return;
+  for (const auto& word : flags.arguments()) {
+    auto name = word.substr(0, word.find('='));
+    if (!name.starts_with('-') ||
+        !flags.all().contains(name.substr(name.starts_with("--") ? 2 : 1)))
+      continue;
+    auto text =
+        name +
+        " was read as an argument. Flags must precede the first argument.";
+    return has_failed ? advise(text) : warn(text);
+  }
 }
 
 // The arguments are not printed, because they may include a token.

@@ -17,6 +17,7 @@
 namespace praetor::http::cli {
 
 class call;
+class error_hints;
 
 /// The flags about the connection that a command takes.
 enum class connection : unsigned char {
@@ -99,6 +100,13 @@ public:
   }
   /// Prints "Warning: TEXT" on standard error.
   void warn(const std::string& text);
+  /// Prints a line on standard error if that is a terminal. It supplements an
+  /// error that scripts compare as a whole.
+  void advise(const std::string& text);
+  /// For an empty result: warns if ACLs may be the reason.
+  void warn_of_hidden_results();
+  /// Reports a flag that was read as an argument because it follows one.
+  void warn_of_late_flag(bool has_failed);
   /// Warns of arguments that the command has never read.
   void warn_of_ignored_arguments();
   /// Prints a line on standard output; returns exit code 0.
@@ -132,6 +140,7 @@ private:
   }
   static std::string text_or_none(std::string text) { return text; }
   void declare_connection();
+  bool prints_hints() const;
 
   const command& what_;
   std::vector<std::string> words_;
@@ -140,6 +149,7 @@ private:
   bool has_reported_ = false;
   mutable bool has_read_arguments_ = false;
   std::optional<client::client> client_;
+  std::shared_ptr<error_hints> hints_;
 };
 
 /// The argument, or for "-" all of standard input, or for "@NAME" the bytes

@@ -1,6 +1,7 @@
 // catalog datacenters, nodes and services.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/terminal.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/strings.hpp"
 
@@ -82,6 +83,14 @@ tags_by_name(const json::value& got, bool of_node) {
   return out;
 }
 
+int report_no_match(call& c, const std::string& records) {
+  c.refuse("No " + records +
+           " match the given query - try expanding your search.");
+  if (is_terminal(c.to.err)) // scripts compare the whole message
+    c.warn_of_hidden_results();
+  return 0;
+}
+
 } // namespace
 
 int catalog_datacenters(call& c) {
@@ -128,10 +137,8 @@ int catalog_nodes(call& c) {
   if (!service.empty())
     *got = nodes_of_instances(*got);
   c.report(*got);
-  if (items_of(*got).empty()) {
-    c.refuse("No nodes match the given query - try expanding your search.");
-    return 0;
-  }
+  if (items_of(*got).empty())
+    return report_no_match(c, "nodes");
   return c.say(node_table(*got, in_detail));
 }
 
@@ -159,10 +166,8 @@ int catalog_services(call& c) {
                     got.failure().text);
   auto services = tags_by_name(*got, !node.empty());
   c.report(json::value_from(services));
-  if (services.empty()) {
-    c.refuse("No services match the given query - try expanding your search.");
-    return 0;
-  }
+  if (services.empty())
+    return report_no_match(c, "services");
   std::vector<row> rows;
   for (const auto& [name, tags] : services) {
     auto joined = join_with({tags.begin(), tags.end()}, ",");

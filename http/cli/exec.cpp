@@ -171,7 +171,7 @@ private:
     auto slash = rest.find('/');
     if (slash == std::string::npos)
       return; // the job itself
-    auto node = rest.substr(0, slash);
+    auto node = printable(rest.substr(0, slash));
     auto kind = rest.substr(slash + 1);
     if (kind == "ack") {
       ++accepted_;
@@ -180,7 +180,7 @@ private:
     } else if (kind == "exit") {
       ++finished_;
       auto code = value_of(key);
-      c_.say("==> " + node + ": finished with exit code " + code);
+      c_.say("==> " + node + ": finished with exit code " + printable(code));
       failed_ += code == "0" ? 0 : 1;
     } else if (kind.rfind("out/", 0) == 0) {
       show_output(node, value_of(key));

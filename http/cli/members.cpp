@@ -115,6 +115,8 @@ int members(call& c) {
   auto found = fetch_members(*api, wan, segment, filter);
   if (!found)
     return c.refuse("Error retrieving members", found);
+  if (found->empty())
+    c.warn_of_hidden_results();
   std::erase_if(*found, [&](const cluster_member& m) {
     return !(*pattern)->matches(m.status);
   });

@@ -3,6 +3,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/examples.hpp"
+#include "http/cli/terminal.hpp"
 #include "http/cli/unsupported.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/public_text.hpp"
@@ -193,10 +194,17 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   if (found->run == nullptr)
     return show_group(*found, help, to, self);
   words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(used));
+  std::optional<terminal_filter> out_filter;
+  std::optional<terminal_filter> err_filter;
+  if (is_terminal(to.out))
+    out_filter.emplace(to.out);
+  if (is_terminal(to.err))
+    err_filter.emplace(to.err);
   call c(*found, std::move(words), help, to, self, config, node);
   int code = found->run(c);
   if (code == 0)
     c.warn_of_ignored_arguments();
+  c.warn_of_late_flag(code != 0);
   to.out.flush();
   to.err.flush();
   return code;

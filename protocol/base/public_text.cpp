@@ -184,6 +184,21 @@ std::string hide_private_keys(std::string_view text) {
   return shown.finish();
 }
 
+/// The first character if it reorders text or ends a line; otherwise 0.
+char32_t leading_layout_control(std::string_view text) {
+  if (text.starts_with("\xD8\x9C"))
+    return 0x061C;
+  if (text.size() < 3 || text[0] != '\xE2' || (text[1] & 0xC0) != 0x80 ||
+      (text[2] & 0xC0) != 0x80)
+    return 0;
+  const auto code =
+      static_cast<char32_t>(0x2000 | (text[1] & 0x3F) << 6 | (text[2] & 0x3F));
+  const bool is_control = code == 0x200E || code == 0x200F ||
+                          (code >= 0x2028 && code <= 0x202E) ||
+                          (code >= 0x2066 && code <= 0x2069);
+  return is_control ? code : 0;
+}
+
 } // namespace
 
 std::string printable(std::string_view text) {
@@ -192,6 +207,13 @@ std::string printable(std::string_view text) {
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {
     auto byte = static_cast<unsigned char>(text[i]);
+    if (auto code = byte < 0x80 ? 0 : leading_layout_control(text.substr(i))) {
+      out += "\\u";
+      for (int shift : {12, 8, 4, 0})
+        out += digits[(code >> shift) & 15];
+      i += code < 0x800 ? 1 : 2;
+      continue;
+    }
     // U+0080 to U+009F: terminals obey them as they do ESC.
     bool is_pair = byte == 0xC2 && i + 1 < text.size() &&
                    (static_cast<unsigned char>(text[i + 1]) & 0xE0) == 0x80;

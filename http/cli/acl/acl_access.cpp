@@ -187,8 +187,12 @@ int acl_set_agent_token(call& c) {
   if (api == nullptr)
     return 1;
   const char* name = agent_token(words[0]);
-  if (name == nullptr)
-    return c.refuse("Unknown token type");
+  if (name == nullptr) {
+    c.refuse("Unknown token type");
+    c.advise("The first argument must be default, agent, recovery, "
+             "replication, dns or config_file_service_registration.");
+    return 1;
+  }
   auto ask = api->write("PUT", std::string("/v1/agent/token/") + name);
   ask.body = compact(json::object{{"Token", *token}}) + "\n";
   auto done = api->call_ok(ask);

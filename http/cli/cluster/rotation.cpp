@@ -115,9 +115,11 @@ int conclude_rotation(call& c, const result<json::value>& progress,
                     "\nThe leader rotates them as soon as that is safe.");
   c.say(success);
   if (auto names = rotation_hosts(*progress, "Missing"); !names.empty())
-    c.say("Missing hosts, which get the new keys when they return: " + names);
+    c.say("Missing hosts, which get the new keys when they return: " +
+          printable(names));
   if (auto names = rotation_hosts(*progress, "Waiting"); !names.empty())
-    c.say("Live hosts that have not confirmed the new keys: " + names);
+    c.say("Live hosts that have not confirmed the new keys: " +
+          printable(names));
   return 0;
 }
 
@@ -243,7 +245,7 @@ int list_absent_hosts(call& c, const client::client& api) {
   c.report(member_of(*progress, "Absent"));
   auto names = strings_of(member_of(*progress, "Absent"));
   for (const auto& name : names)
-    c.say(name);
+    c.say(printable(name));
   return c.say(names.empty() ? "No host is absent."
                              : "Nothing was revoked. If none of these hosts "
                                "will return, add -yes.");

@@ -135,6 +135,11 @@ client::request intention_request(const client::client& api, const char* method,
 /// Identifies an intention by one argument, its ID, or by two service names.
 result<json::value> chosen_intention(const client::client& api,
                                      const std::vector<std::string>& words) {
+  constexpr std::size_t id_size = 36;
+  if (words.size() == 1 && words[0].size() != id_size)
+    return bad_input(health::quote(words[0]) +
+                     " is not an intention ID: UUID must be 36 characters. "
+                     "Specify an ID, or a source and a destination.");
   if (words.size() == 1)
     return json::value(json::object{{"ID", words[0]}});
   if (words.size() != 2)

@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/kv/kv_entries.hpp"
+#include "http/cli/terminal.hpp"
 #include "http/cli/text.hpp"
 
 #include <boost/json.hpp>
@@ -79,12 +80,26 @@ int list_keys(call& c, const json::value& keys) {
   return 0;
 }
 
+// Prevents a line of a value from looking like another key.
+std::string with_indented_lines(std::string_view value) {
+  std::string text;
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    text += value[i];
+    if (value[i] == '\n' && i + 1 < value.size())
+      text += "  | ";
+  }
+  return text;
+}
+
 int list_entries(call& c, const json::value& entries, bool in_detail,
                  bool base64) {
   c.report(entries);
+  const bool marks_lines = is_terminal(c.to.out);
   bool first = true;
   for (const auto& v : items_of(entries)) {
     auto e = entry_of(v, base64);
+    if (marks_lines)
+      e.value = with_indented_lines(e.value);
     if (in_detail && !first)
       c.say("");
     first = false;

@@ -234,9 +234,10 @@ int kv_import(call& c) {
     what.add_if(entry.flags != 0, "flags", std::to_string(entry.flags));
     what.body = entry.value;
     if (auto done = yes_or_no(*api, what); !done)
-      return c.refuse("Error! Failed writing data for key " + entry.key, done);
+      return c.refuse(
+          "Error! Failed writing data for key " + printable(entry.key), done);
     c.say("Imported: " + (model::invalid_utf8(entry.key).empty()
-                              ? entry.key
+                              ? printable(entry.key)
                               : encode_path(entry.key)));
   }
   return 0;

@@ -2,8 +2,11 @@
 // prints what is wrong with it.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/terminal.hpp"
 #include "http/doctor/report.hpp"
 #include "http/text_layout.hpp"
+#include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 
 namespace praetor::http::cli {
 namespace {
@@ -15,6 +18,20 @@ std::string to_page(const std::vector<health::finding>& found) {
     rows.push_back({"", "", "-> " + one.advice});
   }
   return columns(rows);
+}
+
+std::string to_wrapped_page(const std::vector<health::finding>& findings,
+                            std::size_t width) {
+  std::vector<std::string> blocks;
+  for (const auto& finding : findings) {
+    constexpr std::string_view arrow = "  -> ";
+    auto advice = wrapped(printable(finding.advice), arrow.size(), width);
+    advice.replace(0, arrow.size(), arrow).pop_back();
+    blocks.push_back(columns({row{to_text(finding.level), finding.check}}) +
+                     '\n' + wrapped(printable(finding.what), 2, width) +
+                     advice);
+  }
+  return join_with(blocks, "\n\n");
 }
 
 } // namespace
@@ -54,6 +71,8 @@ int doctor(call& c) {
     c.say("No problems found: " + std::to_string(facts.members.size()) +
           " members, " + std::to_string(facts.voters.size()) +
           " voting servers.");
+  else if (auto width = terminal_width(c.to.out); width > 0)
+    c.say(to_wrapped_page(found, width));
   else
     c.say(to_page(found));
   if (found.empty() || found.front().level == health::severity::note)

@@ -1,17 +1,16 @@
 #include "http/cli/snapshot/progress_line.hpp"
 
+#include "http/cli/terminal.hpp"
+
 #include <iostream>
 #include <utility>
 
-#include <unistd.h>
-
 namespace praetor::http::cli {
 
+// std::clog has no terminal_filter, which would escape the carriage returns.
 progress_line::progress_line(std::ostream& errors, std::string activity,
                              std::optional<std::uint64_t> total_bytes)
-    : terminal_(&errors == &std::cerr && ::isatty(STDERR_FILENO) != 0
-                    ? &errors
-                    : nullptr),
+    : terminal_(is_terminal(errors) ? &std::clog : nullptr),
       activity_(std::move(activity)), total_bytes_(total_bytes) {}
 
 void progress_line::advance(std::uint64_t bytes) {
