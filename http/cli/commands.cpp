@@ -146,6 +146,12 @@ const command command_table[] = {
     {"catalog datacenters", "List datacenters", "[options]",
      "Lists all known datacenters, sorted by round-trip time.",
      connection::servers, catalog_datacenters},
+    {"catalog instances", "List a service's instances and their health",
+     "[options] SERVICE",
+     "Lists the instances of a service. The health of an instance is passing, "
+     "warning, critical or maintenance: the worst status among its own checks "
+     "and those of its node. The last column names the check that decides it.",
+     connection::spaces, catalog_instances},
     {"catalog nodes", "List nodes", "[options]",
      "Lists the nodes of a datacenter that match all specified filters.",
      connection::servers, catalog_nodes},

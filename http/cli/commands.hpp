@@ -34,6 +34,7 @@ int kv_diff(call&);
 int kv_restore(call&);
 int changes(call&);
 int catalog_datacenters(call&);
+int catalog_instances(call&);
 int catalog_nodes(call&);
 int catalog_services(call&);
 int members(call&);

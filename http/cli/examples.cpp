@@ -56,6 +56,7 @@ constexpr std::string_view example_lines[] = {
     "agent -config-dir=/etc/praetor.d",
     "catalog services -tags",
     "catalog nodes -service=web",
+    "catalog instances web",
     "catalog datacenters",
     "changes -since=1h -kind=service",
     "changes -follow app/",

@@ -44,6 +44,7 @@ CASES = [
     ("acl templated-policy read -name=builtin/dns", "builtin/dns"),
     ("acl templated-policy preview -name=builtin/dns", '"Rules"'),
     ("catalog datacenters", '["dc1"]'),
+    ("catalog instances web", '"Health": '),
     ("catalog nodes", '"Node": "n"'),
     ("catalog nodes -service=web", '"Meta": {'),
     ("catalog nodes -service=none", "[]"),
