@@ -71,6 +71,9 @@ action acl_translate_token(const call& c) {
 }
 
 action acl_authorize(const call& c) {
+  // Policies and tokens can be limited to one datacenter.
+  if (auto other = other_datacenter(c.from, c.node))
+    return *other;
   auto given = read_authorizations(c.from.body);
   if (!given)
     return bad_request("Failed to decode request body: " +
