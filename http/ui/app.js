@@ -3,7 +3,7 @@
 import { draw, h } from './view.js';
 import { TOKEN_KEY, access, follow, get, place, quorum, root, token } from './api.js';
 import {
-  button, dialog, field, form, has_typed, heading, link, notice, row, submit_row, url,
+  button, dialog, field, form, has_typed, heading, link, notice, row, shown, submit_row, url,
 } from './parts.js';
 import { access_view } from './access.js';
 import { changes } from './changes.js';
@@ -14,6 +14,7 @@ import { config } from './config.js';
 import { coordination } from './coordination.js';
 import { folder } from './folder.js';
 import { history_view } from './history.js';
+import { identity_details, identity_label, read_identity } from './identity.js';
 import { key } from './key.js';
 import { is_folder } from './kv.js';
 import {
@@ -26,6 +27,7 @@ import { moved, section_of } from './moved.js';
 import { node, nodes } from './nodes.js';
 import { overview } from './overview.js';
 import { peers_view } from './peers.js';
+import { is_deciding, refresh_permissions } from './permissions.js';
 import { freshness_badge, stale_banner, watch_quorum } from './quorum.js';
 import { search } from './search.js';
 import { service } from './service.js';
@@ -39,23 +41,33 @@ const SAID_MS = 8000; // how long a message stays, for slow readers
 const kv_view = (name, query) => query.has('find') ? search : query.has('compare') ? compare
   : query.has('history') ? history_view : is_folder({ name, query }) ? folder : key;
 
-// The sections in the order of the menu: address, key after "g", and the view
-// for a name in it.
-const sections = [
-  { at: 'overview', key: 'v', title: 'Overview', view: () => overview },
-  { at: 'services', key: 's', title: 'Services', view: name => name ? service : services },
-  { at: 'nodes', key: 'n', title: 'Nodes', view: name => name ? node : nodes },
-  { at: 'kv', key: 'k', title: 'Keys', view: kv_view },
-  { at: 'changes', key: 'h', title: 'Changes', view: () => changes },
-  { at: 'lookup', key: 'l', title: 'Look up', view: () => lookup },
-  { at: 'coordination', key: 'o', title: 'Coordination', view: () => coordination },
-  { at: 'mesh', key: 'm', title: 'Mesh', view: () => mesh },
-  { at: 'peers', key: 'p', title: 'Peers', view: peers_view },
-  { at: 'config', key: 'f', title: 'Config', view: () => config },
-  { at: 'access', key: 'a', title: 'Access', view: () => access_view },
-  { at: 'cluster', key: 'c', title: 'Cluster',
-    view: name => name === 'clients' ? clients : cluster },
-];
+// The menu. A section has an address, a key after "g", and the view for a name in it.
+const groups = {
+  Status: [
+    { at: 'overview', key: 'v', title: 'Overview', view: () => overview },
+    { at: 'changes', key: 'h', title: 'Changes', view: () => changes },
+  ],
+  Discovery: [
+    { at: 'services', key: 's', title: 'Services', view: name => name ? service : services },
+    { at: 'nodes', key: 'n', title: 'Nodes', view: name => name ? node : nodes },
+    { at: 'lookup', key: 'l', title: 'Look up', view: () => lookup },
+  ],
+  Data: [
+    { at: 'kv', key: 'k', title: 'Keys', view: kv_view },
+    { at: 'coordination', key: 'o', title: 'Coordination', view: () => coordination },
+  ],
+  Traffic: [
+    { at: 'mesh', key: 'm', title: 'Mesh', view: () => mesh },
+    { at: 'peers', key: 'p', title: 'Peers', view: peers_view },
+    { at: 'config', key: 'f', title: 'Config', view: () => config },
+  ],
+  Administration: [
+    { at: 'access', key: 'a', title: 'Access', view: () => access_view },
+    { at: 'cluster', key: 'c', title: 'Cluster',
+      view: name => name === 'clients' ? clients : cluster },
+  ],
+};
+const sections = Object.values(groups).flat();
 
 const frame = { view: null, address: '', dialog: null, datacenters: [], said: '' };
 
@@ -111,6 +123,8 @@ function show({ scroll = 0, focus = true } = {}) {
   access.filtered = false;
   view.focus = focus;
   watch_quorum(view);
+  refresh_permissions(view);
+  read_identity(view);
   of.open(view);
   redraw();
 }
@@ -151,6 +165,8 @@ function open_again(view) {
   view.signal = view.stop.signal;
   learn_place();
   watch_quorum(view);
+  refresh_permissions(view, { has_input: true });
+  read_identity(view);
   view.of.open(view);
 }
 
@@ -208,13 +224,18 @@ function ask_user(make) {
 
 const close_dialog = () => ask_user(null);
 
+const menu = view => h('nav', { 'aria-label': 'Sections' },
+  Object.entries(groups).map(([name, members]) => h('div', { key: name },
+    h('small', { id: `group-${name}` }, name),
+    h('ul', { 'aria-labelledby': `group-${name}` }, members.map(({ at, title }) =>
+      h('li', { key: at },
+        h('a', { href: url(at), 'aria-current': at === view.section ? 'page' : null }, title)))))));
+
 function header(view) {
   const elsewhere = [...new Set([place.datacenter, ...frame.datacenters])];
   return h('header', { class: 'top' },
     h('a', { class: 'brand', href: url('overview') }, 'praetor'),
-    h('nav', { 'aria-label': 'Sections' },
-      h('ul', null, sections.map(one => h('li', { key: one.at }, h('a', { href: url(one.at),
-        'aria-current': one.at === view.section ? 'page' : null }, one.title))))),
+    menu(view),
     freshness_badge(view),
     h('label', { class: 'datacenter' }, h('span', { class: 'unseen-text' }, 'Datacenter'),
       h('select', { value: place.datacenter, onchange: event => {
@@ -223,7 +244,8 @@ function header(view) {
       } }, elsewhere.map(name => h('option', { key: name, value: name }, name)))),
     button('Compact', () => { density.set(!density.is_compact); redraw(); },
       { 'aria-pressed': String(density.is_compact), class: 'density' }),
-    button(token_label(), () => open_token_dialog(), { class: 'account' }),
+    button(shown(identity_label()), () => open_token_dialog(),
+      { class: 'account', title: identity_label() }),
     button('?', () => ask_user(help_dialog),
       { 'aria-label': 'Keyboard shortcuts', class: 'help' }));
 }
@@ -246,7 +268,8 @@ function draw_all() {
   draw(document.getElementById('app'),
     h('a', { class: 'skip', href: '#main' }, 'Skip to the content'),
     header(view),
-    h('main', { id: 'main', key: location.pathname + view.name, tabindex: '-1' },
+    h('main', { id: 'main', key: location.pathname + view.name, tabindex: '-1',
+                'aria-busy': String(is_deciding()) },
       stale_banner(view), content),
     h('p', { class: 'said', role: 'status', 'aria-live': 'polite' }, frame.said),
     frame.dialog && frame.dialog());
@@ -286,11 +309,6 @@ function use_token(secret, is_remembered) {
 
 const on_token_change = () => has_work() ? open_again(frame.view) : start_again();
 
-function token_label() {
-  if (token.get()) return signed_in_user()?.name?.split(/[ @]/)[0] || 'Token set';
-  return sign_on.methods.length ? 'Sign in' : 'Token';
-}
-
 function open_token_dialog(problem = '') {
   sign_on.problem = problem;
   ask_user(token_dialog);
@@ -311,7 +329,7 @@ const sign_in_button = ({ Name, DisplayName }) => button(`Sign in with ${Display
 const token_dialog = () => dialog('Token', close_dialog,
   h('div', { class: 'sign-on' },
     sign_on.problem && notice('bad', 'Failed to sign in', sign_on.problem),
-    signed_in_user()?.name && h('p', null, `Signed in as ${signed_in_user().name}`),
+    identity_details(),
     sign_on.methods.length > 0 && row(sign_on.methods.map(sign_in_button))),
   form(({ elements }) => use_token(elements.token.value.trim(), elements.remember.checked),
     field('Secret ID', { name: 'token', type: 'password', initial: token.get() }),
@@ -397,6 +415,7 @@ async function learn_place() {
   // Without a leader, a client agent takes seconds to resolve a token.
   if (!quorum.is_lost || !datacenters.value?.length) await self;
   place.may_read_acl = Boolean(policy.value);
+  place.lacks_acls = policy.reason?.status === 401;
   frame.datacenters = datacenters.value || [];
   // The agent's own comes first.
   place.own = place.agent?.Config.Datacenter || frame.datacenters[0] || '';

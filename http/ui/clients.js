@@ -4,6 +4,7 @@ import { h } from './view.js';
 import { access, explain, get, poll } from './api.js';
 import { moment, number, size } from './format.js';
 import { command, heading, link_to, not_yet, notice, quiet, shown, tabs, url } from './parts.js';
+import { may } from './permissions.js';
 import { table } from './table.js';
 
 const POLL_MS = 5_000;
@@ -26,7 +27,8 @@ const key_of = client => [client.AccessorID, client.User, client.Host, client.No
 
 export const cluster_tabs = view => tabs('Cluster', [
   [url('cluster'), 'Servers and members', view.name !== 'clients'],
-  [url('cluster', 'clients'), 'Busiest clients', view.name === 'clients']]);
+  (view.name === 'clients' || may('read', 'operator'))
+    && [url('cluster', 'clients'), 'Busiest clients', view.name === 'clients']].filter(Boolean));
 
 function open(view) {
   const read = async (path, query) => {

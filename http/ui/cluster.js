@@ -6,12 +6,13 @@ import {
   ask, explain, get, is_missing, is_unavailable, pause, place, quorum,
 } from './api.js';
 import { cluster_tabs } from './clients.js';
+import { backup_section, host_section, leader_changes } from './cluster_records.js';
 import { coordinates, matrix } from './coordinates.js';
-import { clock, count, duration, moment, number, size } from './format.js';
+import { clock, count, number } from './format.js';
 import { members_table } from './members.js';
 import { busy_shares, has_loops, metrics_section } from './metrics.js';
 import {
-  button, facts, heading, link, link_to, not_yet, notice, quiet, row, shown, status, url,
+  button, facts, heading, link, link_to, not_yet, quiet, row, shown, status, url,
 } from './parts.js';
 import { follow_servers, recovery_section, server_table } from './servers.js';
 import { table } from './table.js';
@@ -28,6 +29,8 @@ const PATHS = {
   health: '/v1/operator/autopilot/health',
   autopilot: '/v1/operator/autopilot/configuration',
   backups: '/v1/snapshot/backups',
+  enrollment: '/v1/operator/cluster',
+  leaders: '/v1/changes',
   members: '/v1/agent/members',
   self: '/v1/agent/self',
   metrics: '/v1/agent/metrics',
@@ -41,15 +44,12 @@ async function part(path, signal, query = {}) {
   } catch (error) {
     if (signal.aborted) throw error;
     // An unhealthy cluster answers 429, with the whole answer as its body.
-    if (error.status === 429) return { is: JSON.parse(error.message) };
+    if (error.status === 429 && error.message.startsWith('{'))
+      return { is: JSON.parse(error.message) };
     const gone = is_unavailable(error) || is_missing(error);
     return { text: gone ? 'Not available on this agent.' : explain(error).text,
              may_come: !gone && !(error.status < 500) };
   }
-}
-
-function note_leader(view, leader) {
-  if (view.leaders.at(-1)?.leader !== leader) view.leaders.push({ leader, at: Date.now() });
 }
 
 // Of another datacenter, an agent knows the servers alone.
@@ -62,15 +62,22 @@ async function remote_servers(signal) {
 
 const UNKNOWN = () => ({ text: `This agent is in “${place.own}”.` });
 
-const NEED_LEADER = ['health', 'autopilot', 'backups'];
+const NEED_LEADER = ['health', 'autopilot', 'backups', 'enrollment'];
+const QUERIES = { leaders: { kind: 'leader', last: 10 } };
 
 function one_part(view, name, signal) {
   if (!view.leader && NEED_LEADER.includes(name))
     return { text: 'Not available without a leader.', may_come: true };
   if (place.datacenter === place.own || !/^.v1.agent/.test(PATHS[name]))
-    return part(PATHS[name], signal);
+    return part(PATHS[name], signal, QUERIES[name]);
   return name === 'members' ? remote_servers(signal) : UNKNOWN();
 }
+
+// Not a part of each refresh, because it waits for every server, and may list a bucket.
+const list_backups = view => part('/v1/snapshot/list', view.signal).then(files => {
+  view.backup_files = files;
+  view.redraw();
+}, () => {});
 
 async function refresh(view, signal) {
   await Promise.all([place.learnt, view.leader_read]);
@@ -83,7 +90,6 @@ async function refresh(view, signal) {
   data.number = number;
   data.at = Date.now();
   data.busy = busy_shares(view.data?.metrics, data.metrics);
-  note_leader(view, data.leader.is || '');
   view.data = data;
   view.redraw();
 }
@@ -94,7 +100,7 @@ const is_ill = data => !data.leader.is || data.health.is?.Healthy === false
 // The page reloads its data when a member fails, recovers, joins or leaves. The
 // last two change the index of the node list, which needs no node in the response.
 function open(view) {
-  view.leaders = [];
+  list_backups(view);
   view.refreshes ||= 0;
   const refresh_servers = follow_servers(view);
   view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
@@ -120,6 +126,7 @@ function open(view) {
   view.on_leader = () => {
     view.on_first_leader();
     refresh_servers();
+    if (view.leader && view.backup_files?.may_come) list_backups(view);
     if (view.data || !view.leader) refresh(view, view.signal).catch(() => {});
   };
 }
@@ -160,12 +167,6 @@ function raft_facts(servers, { self }) {
         ['Raft state (this agent)', stats.state])];
 }
 
-const leaders_seen = (leaders, servers) => h('ol', { class: 'plain' }, leaders.map((one, i) => {
-  const name = servers.find(server => server.Address === one.leader)?.Node || one.leader;
-  return h('li', { key: i }, `${clock(one.at)}: `, name ? shown(name) : 'none',
-    i ? '' : ', when this page was opened');
-}));
-
 function raft_section(view) {
   const { raft, health } = view.data;
   const told = new Map((health.is?.Servers || []).map(one => [one.ID, one]));
@@ -175,7 +176,7 @@ function raft_section(view) {
     quorum.is_lost ? server_table(view) : raft.text ? quiet(raft.text) : [
       raft_facts(servers, view.data),
       table(view, 'raft', 'Raft peers', raft_columns(last), servers, one => one.ID)],
-    h('h3', null, 'Leader changes'), leaders_seen(view.leaders, servers));
+    leader_changes(view));
 }
 
 function autopilot_section({ health, autopilot }) {
@@ -203,17 +204,6 @@ function members_section(view) {
     h('h3', null, 'Round-trip times'), matrix(places));
 }
 
-function backup_section({ backups }) {
-  if (!backups.is) return null; // for operators alone
-  const { Enabled, Last, Failure } = backups.is;
-  return h('section', { key: 'backups' }, h('h2', null, 'Backups'),
-    Failure && notice('bad', `The backup of ${moment(Failure.Time)} failed`, shown(Failure.Reason)),
-    Last ? facts(['Last successful backup', `${duration(Math.max(Last.AgeSeconds, 1))} ago`],
-      ['Size', size(Last.Size)], ['File', shown(Last.File)])
-      : quiet(Enabled ? 'No backup has succeeded yet.'
-        : 'Scheduled backups are disabled: snapshot.path is not set on the leader.'));
-}
-
 function draw(view) {
   const waiting = not_yet(view);
   if (waiting)
@@ -226,8 +216,8 @@ function draw(view) {
     heading(view, 'Cluster'), cluster_tabs(view), recovery_section(view),
     row(h('span', { class: 'quiet' },
       `Members and the leader update live; other values are as of ${clock(view.data.at)}.`),
-      button('Refresh', again)),
-    raft_section(view), autopilot_section(view.data), backup_section(view.data),
+      button('Refresh', () => { again(); list_backups(view); })),
+    raft_section(view), autopilot_section(view.data), backup_section(view), host_section(view),
     members_section(view),
     metrics_section(view, view.data.metrics, view.data.busy)];
 }

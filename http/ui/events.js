@@ -4,6 +4,7 @@ import { h } from './view.js';
 import { explain, path_of, place, put } from './api.js';
 import { bytes_of_base64, text_of_bytes } from './format.js';
 import { form, notice, quiet, row, shown } from './parts.js';
+import { may_write_any } from './permissions.js';
 import { table } from './table.js';
 
 async function fire(view, of) {
@@ -37,7 +38,7 @@ const short_input = (name, label, more) => h('input', {
 
 // The agent lists the newest event last.
 export const events_tab = view => [
-  form(of => fire(view, of), row(
+  may_write_any('event') && form(of => fire(view, of), row(
     short_input('name', 'Name', { required: true }), short_input('payload', 'Payload'),
     h('button', { type: 'submit' }, 'Fire'))),
   place.datacenter !== place.own

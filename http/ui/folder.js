@@ -7,6 +7,7 @@ import {
   button, crumbs, dialog, field, filter_box, form, heading, link, matches, none, not_yet, notice,
   row, shown, submit_row, url,
 } from './parts.js';
+import { may, may_write_any } from './permissions.js';
 import { history_links } from './history.js';
 import { delete_below, keys_below, kv_path, write_key } from './kv.js';
 import { table } from './table.js';
@@ -49,10 +50,6 @@ function open(view) {
     view.data = level(keys, prefix);
     view.is_key = keys.includes(prefix);
   });
-  if (view.query.has('new')) {
-    view.set_query('new', '');
-    ask_for_key(view);
-  }
 }
 
 const is_folder = key => key.endsWith('/');
@@ -150,21 +147,27 @@ function draw(view) {
   const waiting = not_yet(view);
   if (waiting) return [head, waiting];
   const some = view.data.filter(key => matches(view, key.slice(view.name.length)));
+  const is_writable = may_write_any('key', view.name);
+  if (is_writable && view.query.has('new')) {
+    view.set_query('new', '');
+    ask_for_key(view);
+  }
   return [head,
     view.data.length > 0 && h('p', { class: 'summary' },
       count(view.data.length, 'entry', 'entries'), ' in this folder'),
-    row(button('New key …', () => ask_for_key(view), { class: 'main' }),
+    row(is_writable && button('New key …', () => ask_for_key(view), { class: 'main' }),
       view.is_key && link(url('kv', view.name, { key: '' }), 'The folder’s own value'),
       history_links(view),
-      button('Import …', () => ask_to_import(view)),
+      is_writable && button('Import …', () => ask_to_import(view)),
       button('Export …', () => ask_to_export(view)),
-      view.data.length > 0
+      view.data.length > 0 && may('write-prefix', 'key', view.name)
         && button('Delete all …', () => ask_to_delete(view), { class: 'danger' })),
     search_form(view, {}),
     view.data.length > 0 && filter_box(view, 'Filter this folder'),
     some.length ? table(view, 'keys', 'Keys', columns(view.name), some, key => key)
       : view.data.length ? notice('quiet', 'No key matches', 'Clear the filter to see all.')
-        : notice('quiet', none('No keys here'), 'Create a key, or import keys from a file.')];
+        : notice('quiet', none('No keys here'),
+          is_writable && 'Create a key, or import keys from a file.')];
 }
 
 export const folder = { title: view => view.name || 'Keys', open, draw };

@@ -10,6 +10,7 @@ import { is_folder, kv_path, read_at } from './kv.js';
 import {
   button, dialog, heading, link, none, not_yet, notice, quiet, row, shown, url,
 } from './parts.js';
+import { may_write } from './permissions.js';
 import { table } from './table.js';
 
 const VERSIONS_MAX = 1000; // of a folder; the API's limit
@@ -73,9 +74,9 @@ const version_table = (view, versions) => table(view, 'versions', 'Versions, new
     cell: one => h('span', { title: one.words }, shown(one.words)) },
   { title: 'By', class: 'by second', cell: one => shown(one.by) },
   { title: 'When', class: 'when second', cell: one => moment(one.time) },
-  { title: 'Action', class: 'action', cell: one => button('Revert …',
-    () => ask_to_restore(view, one.index - 1),
-    { 'aria-label': `Revert to before index ${one.index}` }) },
+  { title: 'Action', class: 'action', cell: one => may_write('key', one.name)
+    && button('Revert …', () => ask_to_restore(view, one.index - 1),
+      { 'aria-label': `Revert to before index ${one.index}` }) },
 ].filter(Boolean), versions, one => one.id);
 
 // For the page of a key, after each of its changes.

@@ -3,6 +3,7 @@
 import { h } from './view.js';
 import { access, explain, put, send } from './api.js';
 import { button, form, none, notice, quiet, row, settle, shown } from './parts.js';
+import { may_write, may_write_any } from './permissions.js';
 import { allowed } from './records.js';
 import { table } from './table.js';
 
@@ -49,8 +50,9 @@ const columns = view => [
     h('div', null, shown(source_of(one))), h('div', null, '→ ', shown(one.DestinationName))] },
   { title: 'Decision', class: 'number', sort: one => one.Action, cell: decision },
   { title: 'Description', class: 'second', cell: one => shown(one.Description || '') },
-  { title: 'Action', class: 'action', cell: one => button('Delete …', () => remove(view, one),
-    { 'aria-label': `Delete ${source_of(one)} to ${one.DestinationName}` }) },
+  { title: 'Action', class: 'action', cell: one => may_write('intention', one.DestinationName)
+    && button('Delete …', () => remove(view, one),
+      { 'aria-label': `Delete ${source_of(one)} to ${one.DestinationName}` }) },
 ];
 
 // The most exact intention decides, the destination before the source; without
@@ -79,7 +81,8 @@ const input = (name, label) => h('input', { name, class: 'short', required: true
   autocomplete: 'off', 'aria-label': label, placeholder: label });
 
 export const intentions_tab = view => [
-  form(of => set(view, of), row(input('source', 'Source service, or *'),
+  may_write_any('intention') && form(of => set(view, of), row(
+    input('source', 'Source service, or *'),
     input('destination', 'Destination service, or *'),
     h('select', { name: 'action', 'aria-label': 'Decision' },
       ['allow', 'deny'].map(one => h('option', { key: one, value: one }, one))),

@@ -8,12 +8,13 @@ import {
   button, copy_button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, row,
   shown, submit_row, url,
 } from './parts.js';
+import { may_write } from './permissions.js';
 import { merge } from './diff.js';
 import { text_difference } from './differences.js';
 import { key_crumbs } from './folder.js';
 import { history_links, read_versions, version_strip } from './history.js';
 import { delete_key, kv_path, read_key, write_key } from './kv.js';
-import { ask_to_end } from './sessions.js';
+import { ask_to_end, may_release } from './sessions.js';
 import { language_of, value_editor } from './syntax.js';
 import { kind_of_value, may_save, value_box } from './value.js';
 import { read_watchers, watcher_section } from './watchers.js';
@@ -215,20 +216,23 @@ const holder_of = view => view.holder && [
 function reader(view) {
   const entry = view.data;
   const kind = kind_of_value(view.name, view.bytes);
+  const is_writable = may_write('key', view.name);
   return [
     facts(['Kind', kind], ['Size', size(view.bytes.length)], ['Flags', String(entry.Flags)],
       ['Lock held by', holder_of(view) || 'none'],
       ['Lock acquired', count(entry.LockIndex, 'time')],
       ['Created at index', entry.CreateIndex], ['Modified at index', entry.ModifyIndex]),
-    row(kind !== 'binary' && button('Edit', () => begin(view), { class: 'main', 'data-key': 'e' }),
+    row(is_writable && kind !== 'binary'
+        && button('Edit', () => begin(view), { class: 'main', 'data-key': 'e' }),
       kind === 'JSON' && button(view.raw ? 'Formatted' : 'As stored',
         () => { view.raw = !view.raw; view.redraw(); }),
       kind !== 'binary' && copy_button(text_of_bytes(view.bytes), 'the value', 'Copy value'),
       copy_button(view.name, 'the key', 'Copy key'), history_links(view),
-      view.holder && button('Release the lock …', () => ask_to_end(view, view.holder, entry)),
+      view.holder && may_release(view.holder, entry)
+        && button('Release the lock …', () => ask_to_end(view, view.holder, entry)),
       button('Download', () => download(view)),
-      button('Replace with file …', () => replace_by_file(view)),
-      button('Delete …', () => ask_to_delete(view), { class: 'danger' })),
+      is_writable && button('Replace with file …', () => replace_by_file(view)),
+      is_writable && button('Delete …', () => ask_to_delete(view), { class: 'danger' })),
     value_box(view, view.bytes)];
 }
 

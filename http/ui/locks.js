@@ -6,7 +6,7 @@ import { explain } from './api.js';
 import { clock, count } from './format.js';
 import { button, link_to, none, notice, quiet, row, shown } from './parts.js';
 import { keys_below, read_all } from './kv.js';
-import { ask_to_end } from './sessions.js';
+import { ask_to_end, may_release } from './sessions.js';
 import { table } from './table.js';
 
 const FEW_KEYS_MAX = 2000;
@@ -43,9 +43,9 @@ function columns(view) {
     { title: 'On node', class: 'second',
       cell: one => holder(one) ? link_to('nodes', holder(one).Node) : '–' },
     { title: 'Acquired', class: 'number second', cell: one => count(one.LockIndex, 'time') },
-    { title: 'Action', class: 'action', cell: one => button('Release …',
-      () => ask_to_end(view, holder(one) || { ID: one.Session }, one),
-      { 'aria-label': `Release ${one.Key}` }) },
+    { title: 'Action', class: 'action', cell: one => may_release(holder(one), one)
+      && button('Release …', () => ask_to_end(view, holder(one) || { ID: one.Session }, one),
+        { 'aria-label': `Release ${one.Key}` }) },
   ];
 }
 

@@ -5,9 +5,11 @@ import { h } from './view.js';
 import { explain, put } from './api.js';
 import { in_maintenance } from './health.js';
 import { button, dialog, field, form, notice, submit_row } from './parts.js';
+import { may_write } from './permissions.js';
 
 // `checks` are those of the node; without a service, the node itself is meant.
 export function order_buttons(view, node, checks, service) {
+  if (!(service ? may_write('service', service.Service) : may_write('node', node))) return null;
   const what = service ? `instance “${service.ID}”` : `node “${node}”`;
   const give = (verb, query) =>
     put(`/v1/operator/node/${verb}`, { node, 'service-id': service?.ID, ...query });
@@ -49,7 +51,7 @@ export function order_buttons(view, node, checks, service) {
       fields: () => [weight('While passing', 'if-passing', '1', service.Weights?.Passing),
         weight('While warning', 'if-warning', '0', service.Weights?.Warning)],
       submit: 'Set weights', done: `The weights of ${what} are set.` })),
-    button('Deregister …', ask({
+    (service || !runs || may_write('agent', node)) && button('Deregister …', ask({
       verb: 'deregister', title: `Deregister ${what}?`,
       text: service ? 'Its checks are also removed. An instance from a file returns on reload.'
         : `${runs ? 'Its agent leaves the cluster and shuts down. ' : ''}All its services, `

@@ -10,6 +10,7 @@ import { failure_reason, in_maintenance } from './health.js';
 import {
   button, command, heading, link, link_to, not_yet, notice, quiet, shown, status, url,
 } from './parts.js';
+import { may } from './permissions.js';
 import { follow_servers, missing_servers, server_table } from './servers.js';
 import { with_totals } from './service_health.js';
 
@@ -158,7 +159,7 @@ function draw(view) {
       Total > 0 && link(url('services'), service_totals(Total, Counts)),
       h('small', null, !doctor ? 'Running doctor'
         : doctor.at && `doctor ran at ${clock(doctor.at)}`),
-      button('Check again', view.refresh_doctor)),
+      may('read', 'operator') && button('Check again', view.refresh_doctor)),
     problems.length > 0 && h('ul', { class: 'problems', 'aria-label': 'Problems' },
       problems.map(problem_item)),
     doctor?.error && notice('care', 'The findings of doctor are not available', doctor.error),

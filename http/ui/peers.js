@@ -7,6 +7,7 @@ import {
   button, chips, copyable, crumbs, facts, heading, link, link_to, none, not_yet, notice, quiet, row,
   shown, status, url, worst,
 } from './parts.js';
+import { may_write } from './permissions.js';
 import { delete_peering, establish, generate_token } from './peer_forms.js';
 import { table } from './table.js';
 
@@ -59,7 +60,7 @@ const peering_list = {
   title: 'Peers',
   open: view => poll_peerings(view, list => { view.data = worst_first(list, health_of); }),
   draw: view => [heading(view, 'Peers'), not_yet(view) || [
-    row(button('Generate token …', () => generate_token(view)),
+    may_write('peering') && row(button('Generate token …', () => generate_token(view)),
       button('Establish peering …', () => establish(view))),
     view.data.length
       ? table(view, 'peers', 'Peers', peering_columns, view.data, peering => peering.ID)
@@ -83,7 +84,8 @@ const peering_details = (view, peering) => [
     ['Peer’s servers', peering.PeerServerAddresses && chips(peering.PeerServerAddresses)],
     ['Metadata', peering.Meta && chips(Object.entries(peering.Meta).map(pair => pair.join('=')))],
     ['ID', copyable(peering.ID, 'the ID')]),
-  row(is_dialer(peering) ? button('Establish again …', () => establish(view, view.name))
+  may_write('peering') && row(is_dialer(peering)
+    ? button('Establish again …', () => establish(view, view.name))
     : button('Generate new token …', () => generate_token(view, view.name)),
   button('Delete …', () => delete_peering(view, view.name), { class: 'danger' })),
   service_section(view, 'imported', 'Imported services', imports(peering),

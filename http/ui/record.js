@@ -9,14 +9,17 @@ import { moment, parse_json, write_json } from './format.js';
 import { grant_editor, grants_of, read_choices, variables_of } from './grant_forms.js';
 import {
   button, chips, copy_button, copyable, dialog, facts, field, form, heading, none, not_yet, notice,
-  row, settle, shown, submit_row, url,
+  quiet, row, settle, shown, submit_row, url,
 } from './parts.js';
-import { ENTRIES, record_url } from './records.js';
+import { is_deciding, may_write, may_write_entry } from './permissions.js';
+import { ENTRIES, record_url, writable_entry_kinds } from './records.js';
 import { json_fault } from './syntax.js';
 import { masked, unmasked } from './private_keys.js';
 
 const path_to = (kind, id) => escape_path(`${kind.named_path || kind.path}/${id}`);
 
+// The start of the IDs of the anonymous token and the built-in policies, which cannot be deleted.
+const BUILTIN_ID = '00000000-0000-0000-0000-0000000000';
 const HIDDEN = '<hidden>'; // the secret, for those who may not write tokens
 
 // What only the cluster sets, or what would make a copy the same record.
@@ -33,7 +36,9 @@ const entry_kinds = view => h('label', { class: 'field short', key: 'kinds' },
   h('span', null, 'Kind'), h('select', { value: entry_kind(view), onchange: ({ target }) => {
     view.go(url('config', '', { new: target.value }), { replace: true });
     view.redraw(); // shows the old one again if the user stays
-  } }, Object.keys(ENTRIES).map(one => h('option', { key: one, value: one }, one))));
+  } }, Object.keys(ENTRIES)
+    .filter(name => name === entry_kind(view) || writable_entry_kinds().includes(name))
+    .map(one => h('option', { key: one, value: one }, one))));
 
 // The editor never has a private key: `save` puts it back.
 const masked_record = record => record && parse_json(masked(write_json(record)));
@@ -178,14 +183,26 @@ const token_facts = (view, token) => facts(
   ['Local to this datacenter', token.Local ? 'yes' : 'no'],
   ['Policies and identities', grants_of(token).length ? chips(grants_of(token)) : 'none']);
 
+const plain_text = text => h('pre', { class: 'rules' }, text);
+
+const read_only_record = (kind, record) => !kind.fields ? plain_text(write_json(record, '  ')) : [
+  kind.at !== 'tokens' && facts(['Description', shown(record.Description || '–')],
+    record.Datacenters?.length && ['Datacenters', chips(record.Datacenters)],
+    kind.links && ['Policies and identities', chips(grants_of(record))]),
+  kind.fields.filter(({ is_long }) => is_long).map(({ name }) => plain_text(record[name]))];
+
 export function draw_record(view, kind, id) {
   const title = !id ? `New ${kind.one}`
     : view.data?.Name || view.data?.TemplateName || view.data?.Description || id;
   const waiting = not_yet(view, notice('quiet', none(`No such ${kind.one}`)));
   if (waiting) return [heading(view, shown(title)), waiting];
   const base = view.base ||= view.data;
-  const clone = id
+  const may_save = name => kind.is_acl ? may_write('acl') : may_write_entry(base.Kind, name);
+  const is_writable = may_save(id && base.Name);
+  const clone = id && may_save()
     && h('a', { class: 'button', href: record_url(kind, '', { new: '', copy: id }) }, 'Clone');
+  if (!is_writable && !view.has_form && is_deciding())
+    return [heading(view, shown(title)), not_yet({})];
   if (kind.at === 'templates' && id.startsWith('builtin/'))
     return [heading(view, shown(title)), h('p', null, base.Description),
       h('pre', { class: 'rules' }, base.Template.trim()), row(clone), template_preview(view, id)];
@@ -193,14 +210,18 @@ export function draw_record(view, kind, id) {
   return [heading(view, shown(title)),
     id && kind.at === 'tokens' && token_facts(view, base),
     !id && kind.at === 'configuration' && entry_kinds(view),
-    form(of => save(view, kind, id, of),
+    // A form stays when the token changes, because it may hold unsaved input.
+    !(view.has_form ||= is_writable) ? id && read_only_record(kind, view.data) : form(
+      of => save(view, kind, id, of),
       kind.at === 'configuration' ? entry_editor(view, base)
         : kind.links ? grant_editor(view, kind, !id, on_edit(view))
           : (kind.fields || [as_text]).map(one => text_field(view, source, one)),
       view.problem && notice('bad', 'Not saved', view.problem),
-      submit_row(id ? 'Save' : 'Create', () => view.go(record_url(kind)))),
+      is_writable && submit_row(id ? 'Save' : 'Create', () => view.go(record_url(kind)))),
+    !is_writable && quiet(`Your token cannot ${id ? 'change' : 'create'} this ${kind.one}.`),
     id && row(clone,
-      button('Delete …', () => ask_to_delete(view, kind, id), { class: 'danger' })),
+      is_writable && !id.startsWith(BUILTIN_ID)
+        && button('Delete …', () => ask_to_delete(view, kind, id), { class: 'danger' })),
     id && kind.at === 'tokens' && access_test(view),
     id && kind.at === 'templates' && template_preview(view, id)];
 }

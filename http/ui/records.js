@@ -4,14 +4,22 @@ import { h } from './view.js';
 import { moment } from './format.js';
 import { grants_of, variables_of } from './grant_forms.js';
 import { fitting_chips, link, shown, status, url } from './parts.js';
+import { may_write, may_write_entry } from './permissions.js';
 import { rules_fault } from './rules.js';
 
 // The page of a record, or without an ID the list of its kind.
 export const record_url = (kind, id, query) => kind === config_entries ? url('config', id, query)
   : url('access', id ? `${kind.at}/${id}` : kind.at, query);
 
-export const new_record_link = kind =>
-  h('a', { class: 'button', href: record_url(kind, '', { new: '' }) }, `New ${kind.one} …`);
+export const writable_entry_kinds = () =>
+  Object.keys(ENTRIES).filter(kind => may_write_entry(kind));
+
+const may_create = kind =>
+  kind.is_acl ? may_write('acl') : writable_entry_kinds().length > 0;
+
+export const new_record_link = kind => may_create(kind)
+  && h('a', { class: 'button', href: record_url(kind, '',
+    { new: kind.is_acl ? '' : writable_entry_kinds()[0] }) }, `New ${kind.one} …`);
 
 const description = { name: 'Description' };
 const grants = { title: 'Policies and identities', class: 'tags',

@@ -5,6 +5,7 @@ import { explain, path_of, put } from './api.js';
 import { count } from './format.js';
 import { keys_below, read_all, release_key } from './kv.js';
 import { button, chips, dialog, link_to, none, quiet, row, shown } from './parts.js';
+import { may_write } from './permissions.js';
 import { table } from './table.js';
 
 const seconds = nanoseconds => nanoseconds ? `${nanoseconds / 1e9} s` : '–';
@@ -28,6 +29,9 @@ const held_keys = ({ keys, is_done, error }) => !is_done
       : '.'),
       keys.length > 0 && h('ul', { class: 'preview', tabindex: '0', 'aria-label': 'Locked keys' },
         keys.map(key => h('li', { key }, shown(key))))];
+
+const may_destroy = session => Boolean(session?.Node) && may_write('session', session.Node);
+export const may_release = (session, entry) => may_destroy(session) || may_write('key', entry.Key);
 
 // With an entry, that lock alone may be released instead.
 export function ask_to_end(view, session, entry) {
@@ -54,8 +58,9 @@ export function ask_to_end(view, session, entry) {
     entry && h('p', null,
       'If you release only this key, another client can lock it immediately, even while the '
       + 'previous holder is still running.'),
-    row(button('Destroy the session', end, { class: 'danger' }),
-      entry && button('Release only this key', release, { class: 'danger' }),
+    row(may_destroy(session) && button('Destroy the session', end, { class: 'danger' }),
+      entry && may_write('key', entry.Key)
+        && button('Release only this key', release, { class: 'danger' }),
       button('Cancel', close))));
 }
 
@@ -67,8 +72,9 @@ const columns = view => [
   { title: 'Lock delay', class: 'number second', cell: one => seconds(one.LockDelay) },
   { title: 'Behavior', class: 'number second', cell: one => one.Behavior },
   { title: 'Checks', class: 'second', cell: one => chips(one.NodeChecks || one.Checks) },
-  { title: 'Action', class: 'action', cell: one => button('Destroy …', () => ask_to_end(view, one),
-    { 'aria-label': `Destroy session ${one.Name || ''} ${one.ID}` }) },
+  { title: 'Action', class: 'action', cell: one => may_destroy(one)
+    && button('Destroy …', () => ask_to_end(view, one),
+      { 'aria-label': `Destroy session ${one.Name || ''} ${one.ID}` }) },
 ];
 
 export const session_table = (view, sessions) => sessions.length

@@ -80,7 +80,7 @@ def use_web_ui(node, ui):
     choose_user(tab, "alice")
     tab.until_text("first", "pre.value")
     equal(tab.js("return location.href"), f"{ui}/dc1/kv/app/limit")
-    tab.press("e")
+    tab.click_text("Edit")
     tab.fill("textarea", "second")
     tab.click_text("Save")
     tab.until_text("second", "pre.value")

@@ -48,7 +48,7 @@ def web_ui(binary, home):
         root.put("/v1/kv/app/db/host", "second")
         tab.until_text("second", "pre.value")
         tab.keep_picture("reverse-proxy")
-        tab.press("e")
+        tab.click_text("Edit")
         tab.fill("textarea", "third")
         tab.click_text("Save")
         tab.until_text("third", "pre.value")

@@ -62,7 +62,7 @@ def tokens(binary):
     tab.until_text("node: host-1", "tbody")
     node.put(f"/v1/kv/a?token={token['SecretID']}", "1")
     see(node, "dc1/changes?kind=key", "“deploy bot”,")
-    tab.click_text("Token set")
+    tab.click(".account")
     tab.click_text("Log out")
     tab.until_text("You are not logged in")
     equal(tab.js("return localStorage.length + sessionStorage.length"), 0)

@@ -477,15 +477,14 @@ def leader_dies(binary, home):
     until("three members are known", lambda: len(
         watched.get("/v1/health/service/consul")) == 3)
     tab = see(watched, "dc1/cluster", "3 members")
-    tab.until_text("when this page was opened", "ol.plain")
+    tab.until_text(names[first.address], ".of-leaders")
     tab.js("window.same_page = true")
     first.kill()
     tab.until_text("✕ failed")
 
     def last_seen():
         leader = three.leader(three.others(first))
-        return f": {names[leader.address]}" in tab.text(
-            "ol.plain li:last-child")
+        return names[leader.address] == tab.text(".of-leaders tbody td")
 
     until("the last leader seen is the one there is", last_seen)
     check(tab.js("return window.same_page"), "the page was loaded again")

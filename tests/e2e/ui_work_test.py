@@ -263,7 +263,7 @@ def access(binary):
     answer(tab, yes=False)
     tab.fill("textarea", 'key_prefix "app/" { policy = "read" }')
     tab.until_text("No syntax errors")
-    tab.click_text("Token set")
+    tab.click(".account")
     tab.click("dialog button[type=submit]")
     tab.until_gone("dialog")
     contains(typed(tab), "app/", "the rules")
