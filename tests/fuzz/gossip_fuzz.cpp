@@ -6,6 +6,7 @@
 #include "protocol/gossip/core.hpp"
 #include "protocol/gossip/memberlist.hpp"
 #include "protocol/health/agent_report.hpp"
+#include "protocol/health/external/messages.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -57,6 +58,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     PRAETOR_ASSERT(!read || read->problems == report->problems);
   }
   (void)health::decode_receipt(bytes);
+  (void)health::external::decode_sync_request(bytes);
+  (void)health::external::decode_sync_response(bytes);
   hear(bytes);
   return 0;
 }
