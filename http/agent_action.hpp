@@ -248,6 +248,14 @@ struct list_watchers {
 struct list_proxies {
   bool of_all = false;
 };
+/// An agent reports the results of external checks, and gets its assignment.
+struct sync_external {
+  std::string node;
+  std::string body;
+};
+struct list_external {
+  std::string node; // empty: the checks that have a problem
+};
 
 using any_request = std::variant<
     register_service, deregister_service, register_check, deregister_check,
@@ -258,7 +266,8 @@ using any_request = std::variant<
     remove_peer, transfer_leadership, server_health, fire_event, list_events,
     update_coordinate, datacenter_coordinates, set_token, told,
     leaf_certificate, authorize, set_authority, sign_intermediate, set_weights,
-    order, order_step, list_watchers, list_proxies, sign_csr, grpc_read>;
+    order, order_step, list_watchers, list_proxies, sign_csr, grpc_read,
+    sync_external, list_external>;
 struct request : any_request {
   using any_request::any_request;
   PRAETOR_OUTLINED_COPIES(request);

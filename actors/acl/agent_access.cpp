@@ -200,6 +200,13 @@ public:
   status operator()(const http::agent::update_coordinate& x) const {
     return may(resource::node, x.where.node, access::write);
   }
+  // The coordinator authorizes each check that it assigns.
+  status operator()(const http::agent::sync_external& x) const {
+    return may(resource::node, x.node, access::write);
+  }
+  status operator()(const http::agent::list_external&) const {
+    return operators(access::read);
+  }
   status operator()(const http::agent::list_watchers&) const {
     return operators(access::read);
   }

@@ -470,6 +470,7 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
       },
       [=](at::stop) {
         self->state.is_stopping = true;
+        self->state.components.stop_probes();
         for (auto& [id, checker] : self->state.checkers)
           self->send(checker.actor, at::stop::value);
         self->state.checkers.clear();

@@ -29,6 +29,15 @@ agent_components::agent_components(caf::scheduled_actor* agent,
       rng_.next());
   troubleshooter_ = spawn_troubleshooter(agent_->system(), context_);
   agent_->link_to(troubleshooter_);
+  if (context_->config().server && context_->rpc_server) {
+    external_dispatcher_ =
+        spawn_external_dispatcher(agent_->system(), context_);
+    agent_->link_to(external_dispatcher_);
+  }
+  if (context_->config().checks_policy.runs_external) {
+    external_runner_ = spawn_external_runner(agent_->system(), context_);
+    agent_->link_to(external_runner_);
+  }
   if (context_->config().server && context_->datacenters &&
       !is_primary_datacenter(*context_))
     spawn(mesh_replicator, rng_.next());
@@ -37,6 +46,11 @@ agent_components::agent_components(caf::scheduled_actor* agent,
 void agent_components::on_leader(bool has_leader) const {
   caf::anon_send(connect_ca_, at::lead::value, has_leader);
   caf::anon_send(coordinate_sender_, at::lead::value, has_leader);
+}
+
+void agent_components::stop_probes() const {
+  if (external_runner_)
+    caf::anon_send(external_runner_, at::stop::value);
 }
 
 struct agent_components::router {
@@ -115,6 +129,10 @@ struct agent_components::router {
       return to(components.diagnostics_, request);
     else if constexpr (is_any<Request, api::doctor, api::explain_dns>)
       return to(components.troubleshooter_, request);
+    else if constexpr (is_any<Request, api::sync_external, api::list_external>)
+      return components.external_dispatcher_
+                 ? to(components.external_dispatcher_, request)
+                 : std::nullopt;
     else
       return std::nullopt;
   }

@@ -6,6 +6,8 @@
 #include "actors/agent/diagnostics/diagnostics.hpp"
 #include "actors/agent/diagnostics/troubleshooter.hpp"
 #include "actors/agent/events/user_events.hpp"
+#include "actors/agent/external/dispatcher.hpp"
+#include "actors/agent/external/runner.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
 #include "actors/agent/mesh/connect_ca.hpp"
 #include "actors/agent/operator/commands.hpp"
@@ -26,6 +28,7 @@ public:
 
   /// Notifies the components whether the cluster has a known leader.
   void on_leader(bool has_leader) const;
+  void stop_probes() const;
 
 private:
   struct router;
@@ -39,6 +42,8 @@ private:
   user_events_actor user_events_;
   diagnostics_actor diagnostics_;
   troubleshooter_actor troubleshooter_;
+  external_dispatcher_actor external_dispatcher_; // null on client agents
+  external_runner_actor external_runner_;         // null unless enabled
 };
 
 } // namespace praetor::actors

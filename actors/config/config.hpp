@@ -323,8 +323,9 @@ struct check_settings {
   std::vector<std::string> allowed_cidrs;
   int flap_limit = 0;      // changes of state in a window; 0: all are told
   span flap_window = 5min; // long enough for a limit of a few
-  friend bool operator==(const check_settings&,
-                         const check_settings&) = default;
+  bool runs_external = false;
+  std::string external_token; // empty: the agent token
+  bool operator==(const check_settings&) const = default;
 };
 
 /// The journal of changes that each server keeps.

@@ -142,7 +142,8 @@ constexpr settings_topic settings_topics[] = {
     {"TLS", "auto_encrypt. enable_agent_tls_ server_name tls "},
     {"ACLs", "acl. "},
     {"Services, checks and watches",
-     "check discard_ enable_local_script_ enable_script_ service watches "},
+     "check discard_ enable_local_script_ enable_script_ external_ service "
+     "watches "},
     {"DNS", "alt_domain dns_ domain recursors "},
     {"HTTP API and web UI",
      "default_query_ disable_http_ disable_kv_ discovery_ "

@@ -57,6 +57,7 @@ void take_reloadable_settings(agent_config& running, agent_config fresh) {
   running.log.level = fresh.log.level;
   running.enable_debug = fresh.enable_debug;
   running.checks_policy.discard_output = fresh.checks_policy.discard_output;
+  running.checks_policy.external_token = fresh.checks_policy.external_token;
   running.telemetry.allowed_prefixes = fresh.telemetry.allowed_prefixes;
   running.telemetry.blocked_prefixes = fresh.telemetry.blocked_prefixes;
   running.raft_snapshot_threshold = fresh.raft_snapshot_threshold;

@@ -343,6 +343,13 @@ constexpr setting service_table[] = {
     FIXED("check_flap_window", config.checks_policy.flap_window,
           "Period over which the status changes of a check are counted for "
           "check_flap_limit."),
+    FIXED("external_checks.enabled", config.checks_policy.runs_external,
+          "Runs a share of the HTTP, TCP and gRPC checks that the catalog has "
+          "for nodes with the metadata external-node=true."),
+    RELOADED_SECRET(
+        "external_checks.token", config.checks_policy.external_token,
+        "Token used for external checks. The agent runs those that the token "
+        "can read and update. Defaults to acl.tokens.agent."),
     FIXED(
         "disable_coordinates", config.disable_coordinates,
         "Stops the agent from sending its network coordinates to the servers, "

@@ -394,6 +394,10 @@ const command command_table[] = {
      "the last five minutes, the rate limits, and the key prefixes and "
      "services that store the most.",
      connection::servers, operator_clients},
+    {"operator external-checks", "Show who runs external checks", "[options]",
+     "Lists the agents that run the checks of hosts without an agent, and the "
+     "checks that cannot run or on which the agents disagree.",
+     connection::servers, operator_external_checks},
     {"operator features", "Show which features are enabled", "[options]",
      "Lists this version's features and whether each is enabled. A feature "
      "that older servers do not support is enabled 24 hours after all servers "

@@ -66,6 +66,7 @@ int autopilot_get_config(call&);
 int autopilot_set_config(call&);
 int autopilot_state(call&);
 int operator_clients(call&);
+int operator_external_checks(call&);
 int rate_limit_set(call&);
 int rate_limit_delete(call&);
 int operator_features(call&);

@@ -149,6 +149,7 @@ constexpr std::string_view example_lines[] = {
     "operator raft list-peers",
     "operator autopilot state",
     "operator clients -sort=requests",
+    "operator external-checks",
     "operator features",
     "operator raft remove-peer -address=10.0.0.3:8300",
     "operator raft transfer-leader",

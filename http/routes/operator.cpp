@@ -4,6 +4,7 @@
 #include "http/records/decode.hpp"
 #include "http/routes/keyring.hpp"
 #include "http/routes/reads.hpp"
+#include "protocol/health/external/messages.hpp"
 
 #include <charconv>
 
@@ -138,6 +139,18 @@ action operator_agents(const call& c) {
   return ask_server(c, agent::problems{true});
 }
 
+action list_external_checks(const call& c) {
+  return ask_server(
+      c, agent::list_external{std::string(c.from.query_value("node"))});
+}
+
+action sync_external_checks(const call& c) {
+  std::string node(c.from.query_value("node"));
+  if (node.empty() || node.size() > 255)
+    return bad_request("node must have 1 to 255 bytes");
+  return ask_server(c, agent::sync_external{std::move(node), c.from.body});
+}
+
 action operator_servers(const call& c) {
   auto only_own = parse_bool(c.from.query_value("local-only")).value_or(false);
   return ask_server(c, agent::server_health{only_own
@@ -195,6 +208,13 @@ action operator_keyring(const call& c) {
 }
 
 constexpr auto operator_rows = std::to_array({
+    route(health::external::sync_path, sync_external_checks, preset::agent_api,
+          {{"PUT", "Exchange an agent's external checks and results", "bytes",
+            "dc,node", "bytes"}}),
+    route("/v1/operator/external-checks", list_external_checks,
+          preset::operator_api,
+          {{"GET", "List external checks and the agents that run them",
+            "object", "dc,node"}}),
     route(
         "/v1/operator/agents", operator_agents, preset::operator_api,
         {{"GET", "List the problems that the agents report", "object", "dc"}}),

@@ -24,6 +24,8 @@ runs_on place_agent_request([[maybe_unused]] const T& request) {
     // the leader's disk instead.
     return request.form == health_form::own_report ? runs_on::addressed_server
                                                    : runs_on::server;
+  } else if constexpr (listed_in<T, sync_external, list_external>) {
+    return runs_on::leader;
   } else if constexpr (listed_in<T, fire_event, force_leave>) {
     return runs_on::gossip_member;
   } else if constexpr (listed_in<T, order_step, keyring>) {

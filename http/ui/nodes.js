@@ -5,6 +5,7 @@ import { is_partial, own_node, path_of } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
 import { check_list } from './checks.js';
 import { coordinates, round_trip } from './coordinates.js';
+import { external_checks, follow_external_checks } from './external_checks.js';
 import { filter_bar } from './filters.js';
 import { by, count, duration } from './format.js';
 import { state_of, STATES, Witness } from './health.js';
@@ -89,6 +90,7 @@ function open_one(view) {
   view.follow(path_of('internal', 'ui', 'node', view.name), {}, async (node, index, signal) => {
     if (node) view.witness.look(node.Checks);
     view.data = node;
+    follow_external_checks(view);
     view.redraw();
     view.places = await coordinates(signal);
   });
@@ -141,6 +143,7 @@ function draw_one(view) {
     row(order_buttons(view, node.Node, node.Checks)),
     h('h2', null, 'Node checks'),
     check_list(node.Checks.filter(check => !check.ServiceID), view.witness),
+    external_checks(view),
     h('h2', null, count(node.Services.length, 'service')),
     node.Services.length
       ? table(view, 'services', 'Services of the node', service_columns(node), node.Services,

@@ -78,6 +78,7 @@ CASES = [
     ("operator autopilot get-config", '"CleanupDeadServers": true'),
     ("operator autopilot state", '"Servers"'),
     ("operator clients", '"Name": "key/"'),
+    ("operator external-checks", '"Total": 0'),
     ("operator features", '"Used": true'),
     ("operator raft list-peers", '"Leader": true'),
     ("operator usage instances", '"dc1": {'),

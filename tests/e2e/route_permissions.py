@@ -409,6 +409,8 @@ rows(("GET /v1/operator/clients", "operator:read"),
      (f"DELETE {LIMIT}/token/$uuid", "operator:write"))
 rows((f"PUT {LIMIT}/token/$uuid", "operator:write", RATE), allowed=(200, 404))
 rows(("PUT /v1/internal/client-usage", "node:write", "[]"), scope=AGENT)
+rows(("GET /v1/operator/external-checks", "operator:read"),
+     ("PUT /v1/internal/external-checks?node=guarded", "node:write", "\0\0\0"))
 rows(("GET /v1/operator/migration", "operator:read"))
 MIGRATE = "operator:write acl:write"
 rows(("PUT /v1/operator/migration/start", MIGRATE,

@@ -6,7 +6,7 @@ import json
 from guarded_mesh import ManagedNode
 from hashicorp import install
 from integration_page import DEFAULT_DENY, IntegrationPage
-from node import contains, equal, HTTP_PORT, main, run, test
+from node import contains, equal, HTTP_PORT, main, Node, run, test
 from oidc_mock import Provider
 
 MORE_RESOURCES = """
@@ -76,6 +76,18 @@ def lifecycle(binary, home):
         apply_and_destroy(binary, home, provider)
 
 
+def initialize(prefix, home, node, token=""):
+    def terraform(*args):
+        return run(prefix / "bin/terraform", f"-chdir={home}", *args,
+                   seconds=300, HOME=str(home), CHECKPOINT_DISABLE="1",
+                   AWS_EC2_METADATA_DISABLED="true", TF_INPUT="0",
+                   CONSUL_HTTP_ADDR=f"{node.address}:{HTTP_PORT}",
+                   CONSUL_HTTP_TOKEN=token).ok()
+
+    terraform("init", f"-plugin-dir={prefix / 'plugins'}")
+    return terraform
+
+
 def apply_and_destroy(binary, home, provider):
     prefix = install("terraform", home)
     node = ManagedNode(binary, config=DEFAULT_DENY).start()
@@ -84,17 +96,10 @@ def apply_and_destroy(binary, home, provider):
     node.put("/v1/acl/templated-policy/name/app",
              {"Template": 'key "{{.Name}}" { policy = "read" }'})
 
-    def terraform(*args):
-        return run(prefix / "bin/terraform", f"-chdir={home}", *args,
-                   seconds=300, HOME=str(home), CHECKPOINT_DISABLE="1",
-                   AWS_EC2_METADATA_DISABLED="true", TF_INPUT="0",
-                   CONSUL_HTTP_ADDR=f"{node.address}:{HTTP_PORT}",
-                   CONSUL_HTTP_TOKEN=page.token).ok()
-
     def get(path):
         return node.get(f"/v1/{path}")
 
-    terraform("init", f"-plugin-dir={prefix / 'plugins'}")
+    terraform = initialize(prefix, home, node, page.token)
     terraform("apply", "-auto-approve")
     equal(get("kv/app/weight?raw"), 10)
     policy = get("acl/policy/name/terraform")
@@ -110,6 +115,43 @@ def apply_and_destroy(binary, home, provider):
     terraform("destroy", "-auto-approve")
     equal(get("config/"), [])
     equal(get("kv/?keys"), ["terraform/state"])
+
+
+EXTERNAL_SERVICE = """
+resource "consul_node" "nas" {
+  name    = "nas"
+  address = "ADDRESS"
+  meta    = { external-node = "true" }
+}
+resource "consul_service" "files" {
+  name = "files"
+  node = consul_node.nas.name
+  check {
+    check_id = "files"
+    name     = "Files"
+    http     = "http://ADDRESS:8500/v1/status/leader"
+    interval = "1s"
+    timeout  = "5s"
+
+    deregister_critical_service_after = "0s"
+  }
+}
+"""
+
+
+@test("an agent runs the check of a consul_service")
+def external_service(binary, home):
+    prefix = install("terraform", home)
+    node = Node(binary, "-dev",
+                config={"external_checks": {"enabled": True}}).start()
+    (home / "main.tf").write_text(
+        EXTERNAL_SERVICE.replace("ADDRESS", node.address))
+    terraform = initialize(prefix, home, node)
+    terraform("apply", "-auto-approve")
+    node.until_check("files", "passing")
+    contains(terraform("plan").out, "No changes")
+    terraform("destroy", "-auto-approve")
+    equal(node.get("/v1/operator/external-checks")["Total"], 0)
 
 
 if __name__ == "__main__":

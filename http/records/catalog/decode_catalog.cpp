@@ -12,8 +12,8 @@ namespace {
 
 namespace bj = boost::json;
 
-// Parts of a check's definition for external monitors. As in Consul, no agent
-// runs a check that was registered in the catalog.
+// Parts of a check's definition for external monitors. No agent runs a check
+// of these kinds that was registered in the catalog.
 struct probe_kinds {
   std::string alias_node;
   std::string alias_service;
@@ -81,7 +81,7 @@ void reject_agent_only_field(json_field& f) {
         "TagsWhenPassing", "tags_when_passing"})
     if (f.is(name) && !f.empty(name))
       f.errors().end(std::string("Invalid field: \"") + name +
-                     "\" - no agent runs the checks of the catalog API; "
+                     "\" - the catalog does not store it; "
                      "register this check with an agent");
 }
 
