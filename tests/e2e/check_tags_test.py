@@ -4,10 +4,10 @@
 import concurrent.futures
 import contextlib
 import shutil
-import subprocess
 
 from advisories import ROOT, acl_settings, grant, start_with_acls
-from node import Node, Skipped, check, contains, equal, main, run, test, until
+from node import Node, Skipped, check, contains, equal, main, test, until
+from redis_service import redis, start_redis
 from ui_pages import look_at, see
 
 REGISTER = "/v1/agent/service/register"
@@ -34,26 +34,6 @@ def until_tags(root, tags, service="db"):
     until(f"{service} has the tags {tags}", lambda: [tags] == [
         entry["ServiceTags"]
         for entry in root.get(f"/v1/catalog/service/{service}")])
-
-
-def start_redis(stack, node, token):
-    process = stack.enter_context(subprocess.Popen(
-        ["redis-server", "--bind", node.address, "--protected-mode", "no",
-         "--repl-diskless-sync-delay", "0"],
-        cwd=node.home, stdout=subprocess.DEVNULL))
-    stack.callback(process.kill)
-    until("Redis responds", lambda: redis(node, "ping") == "PONG")
-    node.define("db", {"service": {"name": "db", "token": token, "checks": [
-        {"tcp": f"{node.address}:6379", "interval": "1s"},
-        *({"args": ["sh", "-c",
-                    f"redis-cli -h {node.address} role | grep -x {role}"],
-           "interval": "1s", "tags_when_passing": [tag]}
-          for role, tag in [("master", "primary"), ("slave", "replica")])]}})
-    return process
-
-
-def redis(node, *command):
-    return run("redis-cli", "-h", node.address, *command).out.strip()
 
 
 @test("primary.db.service.consul follows a Redis failover")

@@ -6,6 +6,7 @@ import contextlib
 
 from builds import CONSUL_TEMPLATE, go_build, need, running
 from enrolled import Host
+from haproxy import HAPROXY
 from node import DNS_PORT, HTTP_PORT, check, equal, main, test, until
 from proxies import MESH, Service, Sidecar, Traffic, answers, envoy
 
@@ -15,23 +16,6 @@ UPSTREAM_PORTS = {"web": 9001, "guest": 9002}
 # Longer than an anti-entropy interval, and than the retries of the clients.
 RECOVERY_SECONDS = 150
 TEMPLATE = '{{ key "app/color" }}{{ range service "api" }} {{ .Port }}{{ end }}'
-HAPROXY = """
-global
-  maxconn 100
-defaults
-  mode http
-  timeout connect 5s
-  timeout client 30s
-  timeout server 30s
-resolvers praetor
-  nameserver agent {address}:{dns_port}
-  accepted_payload_size 8192
-listen api
-  bind {address}:{port}
-  balance roundrobin
-  server-template api 2 _api._tcp.service.consul resolvers praetor \
-    resolve-opts allow-dup-ip init-addr none
-"""
 
 
 class Site:
@@ -140,7 +124,7 @@ def working_applications(site, home, consul_template):
     (home / "rendered").unlink(missing_ok=True)
     (home / "template").write_text(TEMPLATE)
     (home / "haproxy.cfg").write_text(HAPROXY.format(
-        address=front.address, dns_port=DNS_PORT, port=HAPROXY_PORT))
+        address=front.address, dns_port=DNS_PORT, port=HAPROXY_PORT, holds=""))
     with (site.sidecars() as sidecars,
           running("haproxy", "-db", "-f", home / "haproxy.cfg",
                   log=home / "haproxy.log"),
