@@ -8,6 +8,7 @@
 
 #include "protocol/base/prng.hpp"
 #include "protocol/base/time.hpp"
+#include "protocol/model/discovery/zones.hpp"
 #include "protocol/model/records.hpp"
 
 #include <cstdint>
@@ -56,10 +57,12 @@ struct settings {
   bool multiple_tags = false;
   /// Instances come first in A and AAAA answers in proportion to their weights.
   bool weighted_order = false;
+  /// Of the agent that the client has asked.
+  model::locality location = {};
 };
 
 /// Agents send their settings with each query that they forward, in a format
-/// that has no fields for the last two. Those travel as keys of `service_ttl`
+/// that has no fields for the last three. Those travel as keys of `service_ttl`
 /// that match no service, and which servers without the features ignore.
 void pack_options(settings& rules);
 void unpack_options(settings& rules);
@@ -90,6 +93,10 @@ public:
   /// All instances, whatever their health; null or empty when unknown.
   virtual std::shared_ptr<const service_entries>
   service(std::string_view name) const = 0;
+  /// How far a caller is sent among all instances that `service` has just
+  /// returned. Nothing: the view does not count them.
+  virtual std::optional<model::proximity> reach(std::string_view name,
+                                                const settings& rules) const;
   /// The proxies and Connect-native instances of the service.
   virtual std::shared_ptr<const service_entries>
   connect(std::string_view name) const = 0;

@@ -2,7 +2,9 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/bytes.hpp"
+#include "protocol/model/discovery/floor.hpp"
 #include "protocol/model/query.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -16,6 +18,10 @@ constexpr std::size_t unselected_instances_max = 32;
 
 /// Draws that may add no record, besides one for each record.
 constexpr std::size_t wasted_draws_max = 8;
+
+/// With about this many zones, draws still find the caller's without a
+/// selection.
+constexpr std::size_t drawn_zones_max = 6;
 
 bool has_tag(const model::service& service, std::string_view tag) {
   for (auto& one : service.tags)
@@ -99,25 +105,54 @@ std::size_t lazy_shuffle::draw(std::size_t end, prng& chance) {
   return order_[drawn_++];
 }
 
-bool drawer::is_usable(const model::service_entry& entry) const {
+std::optional<int> srv_port(const model::service& service,
+                            const instance_set& set) {
+  if (set.port_name.empty())
+    return port_of(service, set.from.use_wan);
+  for (const auto& port : service.later_json.decode().ports)
+    if (equals_ignoring_case(port.name, set.port_name))
+      return port.number;
+  return std::nullopt;
+}
+
+bool drawer::matches(const model::service_entry& entry) const {
   if (!set_.tag.empty() &&
       !matches_tags(*entry.service, set_, rules_.multiple_tags))
     return false;
-  if (set_.filter && !set_.filter->admits(entry))
+  return !set_.filter || set_.filter->admits(entry);
+}
+
+model::proximity drawer::count_reach() const {
+  model::zone_census census;
+  for (const auto& entry : *set_.entries)
+    if (matches(entry) &&
+        (question_.type != type::srv || srv_port(*entry.service, set_)))
+      census.add(entry);
+  return census.reach(rules_.location, rules_.only_passing);
+}
+
+bool drawer::is_usable(const model::service_entry& entry,
+                       model::proximity reach) const {
+  if (reach != model::proximity::anywhere &&
+      proximity_of(locality_of(entry), rules_.location) > reach)
+    return false;
+  if (!matches(entry))
     return false;
   if (set_.is_prepared)
     return true;
-  auto status = std::string_view(model::worst_status(entry.checks));
+  auto status = effective_status(entry);
   if (rules_.only_passing)
     return status == model::check_status::passing;
   return status != model::check_status::critical;
 }
 
 bool drawer::should_select(std::size_t answers) const {
-  if (is_weighted() || (set_.filter && set_.filter->rank))
+  if (is_weighted() || !set_.reach || (set_.filter && set_.filter->rank))
     return true;
+  auto patience =
+      set_.reach == model::proximity::anywhere ? 1 : drawn_zones_max;
   return set_.selections && set_.entries->size() > unselected_instances_max &&
-         order_.drawn() >= 2 * answers + wasted_draws_max;
+         order_.drawn() >= patience * (2 * answers + wasted_draws_max);
 }
 
 std::string drawer::selection_key() const {
@@ -133,6 +168,12 @@ std::string drawer::selection_key() const {
   fields.boolean(is_weighted());
   fields.boolean(set_.from.use_wan);
   fields.boolean(set_.is_prepared);
+  const bool prefers_zone = set_.reach != model::proximity::anywhere;
+  fields.boolean(prefers_zone);
+  if (prefers_zone) {
+    fields.bytes(rules_.location.region);
+    fields.bytes(rules_.location.zone);
+  }
   if (set_.filter)
     fields.bytes(set_.filter->key);
   return key;
@@ -147,8 +188,9 @@ selection_ptr drawer::select() const {
   auto selected = std::make_shared<selection>();
   selected->source = set_.entries;
   auto& candidates = selected->candidates;
+  auto reach = set_.reach ? *set_.reach : count_reach();
   for (std::size_t i = 0; i < entries.size(); ++i)
-    if (is_usable(entries[i]))
+    if (is_usable(entries[i], reach))
       candidates.push_back({static_cast<std::uint32_t>(i)});
   if (set_.filter && set_.filter->rank) {
     for (auto& candidate : candidates)
@@ -189,7 +231,7 @@ const model::service_entry* drawer::next(std::size_t answers) {
       selected_ = select();
       order_ = lazy_shuffle(selected_->candidates.size());
     } else if (auto& entry = entries[order_.draw(entries.size(), chance_)];
-               is_usable(entry)) {
+               is_usable(entry, *set_.reach)) {
       return &entry;
     }
   }

@@ -29,6 +29,10 @@ private:
   std::vector<std::uint32_t> order_; // after those steps
 };
 
+/// The port for an SRV record; none if the instance lacks the named one.
+std::optional<int> srv_port(const model::service& service,
+                            const instance_set& set);
+
 class drawer {
 public:
   /// Removes the candidates that add nothing to the response.
@@ -52,7 +56,10 @@ private:
   bool is_weighted() const {
     return rules_.weighted_order && question_.type != type::srv;
   }
-  bool is_usable(const model::service_entry& entry) const;
+  bool matches(const model::service_entry& entry) const;
+  bool is_usable(const model::service_entry& entry,
+                 model::proximity reach) const;
+  model::proximity count_reach() const;
   bool should_select(std::size_t answers) const;
   std::string selection_key() const;
   selection_ptr select() const;

@@ -6,7 +6,6 @@
 
 #include "dns/drawer.hpp"
 #include "protocol/base/ascii.hpp"
-#include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -114,17 +113,6 @@ place place_of(const model::service_entry& entry, std::uint16_t type,
   if (!out.ip)
     out.host = node;
   return out;
-}
-
-/// The port for an SRV record; none if the instance lacks the named one.
-std::optional<int> srv_port(const model::service& service,
-                            const instance_set& set) {
-  if (set.port_name.empty())
-    return port_of(service, set.from.use_wan);
-  for (const auto& port : service.later_json.decode().ports)
-    if (equals_ignoring_case(port.name, set.port_name))
-      return port.number;
-  return std::nullopt;
 }
 
 weight_table weigh_best_rank(const service_entries& entries,

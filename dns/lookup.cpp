@@ -151,6 +151,12 @@ void responder::look_up_service(const asked& what, const pursuit& asking,
     set.filter = view->visibility();
     set.selections = view->selections();
     set.port_name = what.port_name;
+    if (entries->front().location && !rules_.location.empty() &&
+        is_local(what.datacenter)) {
+      const bool wants_all = what.what == asked::kind::service && !set.filter &&
+                             set.tag.empty() && set.port_name.empty();
+      set.reach = wants_all ? view->reach(what.name, rules_) : std::nullopt;
+    }
     if (what.lacks_type ? has_instance(set, asking)
                         : add_instances(set, asking, out))
       return;

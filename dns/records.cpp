@@ -2,6 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/model/discovery/floor.hpp"
 
 #include <algorithm>
 
@@ -345,7 +346,7 @@ record soa_record(reply& into, const settings& rules, std::string_view domain,
 }
 
 int weight_of(const model::service_entry& entry) {
-  auto status = std::string_view(model::worst_status(entry.checks));
+  auto status = effective_status(entry);
   if (status == model::check_status::passing)
     return entry.service->weights.passing;
   if (status == model::check_status::warning)

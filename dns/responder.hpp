@@ -48,6 +48,9 @@ struct instance_set {
   selection_cache* selections = nullptr;
   /// Selects the instances under longer names: "2" matches the tag "v1.2".
   bool is_tag_partial = false;
+  /// The farthest instances to answer with. Nothing: the drawer must count the
+  /// matching instances to find out.
+  std::optional<model::proximity> reach = model::proximity::anywhere;
 };
 
 class responder {

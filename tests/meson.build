@@ -267,6 +267,7 @@ e2e_extended = e2e_sanitized + [
   'gateways_test', 'monitoring_test', 'nomad_test',
   'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',
   'outage_traffic_test', 'restore_gates_test',
+  'zones_and_floors_traffic_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'large_commands_test',
   'scale_test',

@@ -46,6 +46,12 @@ struct running_checker {
   model::packed_definition definition; // as it is probed
 };
 
+/// Of an instance that is overdue for automatic deregistration.
+struct deregistration_pause {
+  instant next_query{}; // of the floor; the maximum while one is pending
+  instant ends{};
+};
+
 struct agent_state {
   agent_state() = default;
   static inline const char* name = "agent";
@@ -83,6 +89,7 @@ struct agent_state {
   bool is_stopping = false; // the checkers have stopped and no more may start
   std::map<std::string, exposed_check> exposed_checks; // by check ID
   proxy_defaults defaults;
+  std::map<std::string, deregistration_pause> pauses; // by service ID
 
   std::uint64_t next_ticket = 1; // the next key in the two maps below
   /// Called when a change has reached the disk and the catalog, with the disk's
@@ -119,10 +126,15 @@ inline agent_reply answer_now(agent_ptr self, http::rendered_ptr response) {
 status add_service(agent_state& state, model::service_definition definition,
                    bool replaces_checks, agent::waiter whose = 0);
 void retire(agent_ptr self, const std::string& service);
-void on_retire(agent_ptr self, const std::string& service);
 
 /// Returns false and keeps the old definitions if the new ones are invalid.
 bool take_definitions(agent_ptr self, const local_definitions& wanted);
+
+// -- auto_deregistration.cpp: DeregisterCriticalServiceAfter -----------------
+
+/// Deregisters an overdue instance, unless the floor of its service is holding.
+/// Its checker repeats the call every second.
+void on_retire(agent_ptr self, const std::string& service);
 
 // -- queries.cpp: reads of the local services and checks ---------------------
 

@@ -38,11 +38,6 @@ void retire(agent_ptr self, const std::string& service) {
   self->state.memory.update_service(service);
 }
 
-void on_retire(agent_ptr self, const std::string& service) {
-  retire(self, service);
-  on_change(self);
-}
-
 status add_service(agent_state& state, model::service_definition definition,
                    bool replaces_checks, agent::waiter whose) {
   const auto& service = definition.service;

@@ -13,6 +13,7 @@
 #include "http/records/operator/render_restore.hpp"
 #include "http/replies.hpp"
 #include "storage/state/acl/sign_on_export.hpp"
+#include "storage/state/discovery/updater.hpp"
 #include "storage/state/kv/key_restorer.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/quota/growth.hpp"
@@ -193,6 +194,8 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
   if (lacks(feature_id::local_logins) &&
       archived.acl.login_home() != model::login_home::undecided)
     return "ACLs of a secondary datacenter require the local-logins";
+  if (lacks(feature_id::discovery_rules) && has_discovery_rules(archived))
+    return "config entries require the discovery-rules";
   return {};
 }
 

@@ -50,6 +50,7 @@ dns::settings make_dns_settings(const agent_config& config,
                config.dns.soa.expire, config.dns.soa.min_ttl};
   rules.multiple_tags = config.dns.multiple_tags;
   rules.weighted_order = config.dns.weighted_order;
+  rules.location = {config.locality_region, config.locality_zone};
   dns::pack_options(rules);
   return rules;
 }

@@ -18,10 +18,9 @@ constexpr setting node_table[] = {
     RELOADED("node_meta", config.node_meta,
              "Key/value metadata that is stored with the node in the catalog."),
     FIXED("locality.region", config.locality_region,
-          "Region that is stored with the node in the catalog. It does not "
-          "affect routing."),
+          "Region of this node, for services with PrioritizeByLocality."),
     FIXED("locality.zone", config.locality_zone,
-          "Zone that is stored with the node in the catalog."),
+          "Zone of this node within its region."),
     FIXED("auto_reload_config", config.auto_reload_config,
           "Reloads the configuration when a configuration file, a certificate "
           "or its key changes."),

@@ -31,6 +31,16 @@ model::entry_list build_dns_list(const storage::state& state, dns_list kind,
   return std::get<model::entry_list>(std::move(answer.records));
 }
 
+std::string dns_list_key(dns_list kind, std::string_view peer,
+                         std::string_view name) {
+  std::string key;
+  byte_writer fields(key);
+  fields.u8(static_cast<std::uint8_t>(kind));
+  fields.bytes(peer);
+  key += name;
+  return key;
+}
+
 bool has_dotless_name(const auto& record) {
   return record->name.find('.') == std::string::npos;
 }
@@ -76,7 +86,8 @@ bool dns_memory::refresh(const storage::state& state, cached_service& list) {
               ? std::make_shared<dns::service_entries>(std::move(*list.entries))
               : std::make_shared<dns::service_entries>(*list.entries);
     for (const auto& node : *nodes)
-      storage::refresh_node(state, list.source, node, *list.entries);
+      storage::refresh_node(state, list.source, node, *list.entries,
+                            list.zones);
   }
   list.changed = version;
   list.checked = std::max(list.checked, storage::newest_index(state));
@@ -97,11 +108,7 @@ void dns_memory::drop_outdated(const storage::state& state) {
 std::shared_ptr<const dns::service_entries>
 dns_memory::instances(const storage::state& state, std::string_view name,
                       std::string_view peer, dns_list kind) {
-  std::string key;
-  byte_writer fields(key);
-  fields.u8(static_cast<std::uint8_t>(kind));
-  fields.bytes(peer);
-  key += name;
+  auto key = dns_list_key(kind, peer, name);
   if (auto cached = services_.find(key); cached != services_.end()) {
     if (refresh(state, cached->second))
       return cached->second.entries;
@@ -112,6 +119,8 @@ dns_memory::instances(const storage::state& state, std::string_view name,
   auto entries = build_dns_list(state, kind, list.source);
   if (entries.empty())
     return nullptr; // a flood of unknown names must not fill our memory
+  for (const auto& entry : entries)
+    list.zones.add(entry);
   list.changed = version_in(state, list);
   list.checked = storage::newest_index(state);
   list.entries = std::make_shared<dns::service_entries>(std::move(entries));
@@ -121,6 +130,14 @@ dns_memory::instances(const storage::state& state, std::string_view name,
     drop_outdated(state);
   return services_.emplace(std::move(key), std::move(list))
       .first->second.entries;
+}
+
+std::optional<model::proximity>
+dns_memory::reach(std::string_view name, const dns::settings& rules) const {
+  auto cached = services_.find(dns_list_key(dns_list::instances, {}, name));
+  if (cached == services_.end())
+    return std::nullopt;
+  return cached->second.zones.reach(rules.location, rules.only_passing);
 }
 
 model::node_list dns_memory::nodes_below(const storage::state& state,

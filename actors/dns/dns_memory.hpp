@@ -36,6 +36,9 @@ public:
   std::shared_ptr<const dns::service_entries>
   instances(const storage::state& state, std::string_view service,
             std::string_view peer = {}, dns_list kind = dns_list::instances);
+  /// See `dns::catalogue_view::reach`.
+  std::optional<model::proximity> reach(std::string_view name,
+                                        const dns::settings& rules) const;
   /// The nodes whose names end with a dot and `name`.
   model::node_list nodes_below(const storage::state& state,
                                std::string_view peer, std::string_view name);
@@ -49,6 +52,7 @@ private:
     modify_index changed = 0;
     modify_index checked = 0; // the newest state that `entries` matched
     std::shared_ptr<dns::service_entries> entries = {};
+    model::zone_census zones = {};
   };
 
   /// The records with a dot in their name, so that a lookup of an unknown name

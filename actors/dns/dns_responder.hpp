@@ -45,6 +45,10 @@ public:
   std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;
+  std::optional<model::proximity>
+  reach(std::string_view name, const dns::settings& rules) const override {
+    return memory_.reach(name, rules);
+  }
   dns::selection_cache* selections() const override {
     return &memory_.selections();
   }

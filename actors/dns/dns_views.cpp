@@ -36,6 +36,10 @@ public:
   dns_entries_ptr service(std::string_view name) const override {
     return entries("/v1/health/service/", name);
   }
+  std::optional<model::proximity>
+  reach(std::string_view /*name*/, const dns::settings& rules) const override {
+    return last_read_ ? last_read_->reach(rules) : std::nullopt;
+  }
   dns_entries_ptr connect(std::string_view name) const override {
     return entries("/v1/health/connect/", name);
   }
@@ -81,6 +85,7 @@ private:
 
   dns_entries_ptr entries(std::string_view path, std::string_view name) const {
     auto found = find(path, name);
+    last_read_ = found ? found->content : nullptr;
     auto records = found ? found->content->entries() : nullptr;
     unserved_ -= records ? 1 : 0;
     return records;
@@ -90,6 +95,7 @@ private:
   const std::string& token_;
   const fetched_views& fetched_;
   mutable int unserved_ = 0;
+  mutable view_content_ptr last_read_;
   mutable std::optional<view_query> missing_;
 };
 

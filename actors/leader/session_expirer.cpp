@@ -6,6 +6,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/kv/reaping.hpp"
 #include "storage/state/mesh/expansions.hpp"
 #include "storage/state/migration/record.hpp"
@@ -424,10 +425,23 @@ void reap_tombstones(session_expirer_ptr self, const storage::state& newest) {
     reap_upto(self, *ripe);
 }
 
+// Followers count ticks too, so an election does not restart the time.
+void expire_failures(session_expirer_ptr self, const storage::state& newest) {
+  auto& indexes = self->state.floor_indexes;
+  indexes.push_back(storage::newest_index(newest));
+  if (std::ssize(indexes) <= model::floor_memory / tombstone_tick)
+    return;
+  if (self->state.leads && !floors_of(newest).overdue(indexes.front()).empty())
+    propose_quietly(self, model::floor_expire{indexes.front()},
+                    "expire the failed instances of health floors");
+  indexes.pop_front();
+}
+
 void tick(session_expirer_ptr self) {
   auto& state = self->state;
   auto newest = state.readers->state.newest();
   reap_tombstones(self, *newest);
+  expire_failures(self, *newest);
   auto now = state.time->now();
   std::erase_if(state.delayed, [&](auto& one) { return one.second <= now; });
   state.time->remind(self, tombstone_tick, at::tick::value);

@@ -58,6 +58,8 @@ struct session_expirer_state {
   std::map<std::string, instant> delayed; // key -> when it may be locked again
   /// The newest index at each tick, as long as its tombstones are kept.
   std::deque<modify_index> kept;
+  /// The same for the last `model::floor_memory`.
+  std::deque<modify_index> floor_indexes;
 
   /// The time of day of the system; none: the time of `time`.
   std::function<wall_ns()> wall;

@@ -51,7 +51,7 @@ typename Inspector::result_type inspect(Inspector& f, settings& x) {
   auto& [domain, alt_domain, datacenter, node_name, node_ttl, service_ttl,
          only_passing, udp_answer_limit, a_record_limit, enable_truncate,
          disable_compression, node_meta_txt, translate_wan_addrs, has_recursors,
-         soa, local_multiple_tags, local_weighted_order] = x;
+         soa, local_multiple_tags, local_weighted_order, local_location] = x;
   return f(domain, alt_domain, datacenter, node_name, node_ttl, service_ttl,
            only_passing, udp_answer_limit, a_record_limit, enable_truncate,
            disable_compression, node_meta_txt, translate_wan_addrs,

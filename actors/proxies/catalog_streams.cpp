@@ -5,6 +5,7 @@
 #include "http/xds/sharing.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/model/acl/denial.hpp"
+#include "protocol/model/discovery/zones.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 #include <fmt/format.h>
@@ -217,11 +218,13 @@ void catalog_streams::regroup(stream& open) {
       open.needs_own_plan ? std::nullopt : http::xds::common_part(*open.record);
   auto site = parts_->site;
   site.envoy_version = open.client.envoy_version;
-  site.address = common ? "" : open.node_address;
+  site.address = common ? "" : open.node->address;
+  site.location = locality_of(*open.record, locality_of(*open.node));
   // Each stream in the group keeps the record alive, so its address is unique.
   auto key =
       common ? "+" + http::xds::sharing_key(*common)
              : fmt::format("{}/{}", fmt::ptr(open.record.get()), site.address);
+  key += storage::joined({"", site.location.region, site.location.zone});
   auto& group =
       groups_.join(open.key, *open.token, key, common ? *common : *open.record,
                    site, open.client.account);
@@ -261,11 +264,12 @@ void catalog_streams::review(stream& open) {
                  "the proxy " + open.name + " was deregistered");
   auto node = record ? state->catalog.node(record->node) : nullptr;
   if (has_new_token || record != open.record ||
-      (node && node->address != open.node_address)) {
+      (node && (node->address != open.node->address ||
+                node->later_json != open.node->later_json))) {
     auto previous = std::exchange(open.record, record); // outlives its group
+    open.node = node;
     if (!authorize(open) || !record || (!open.group && !admit(open)))
       return;
-    open.node_address = node ? node->address : "";
     regroup(open);
   }
   if (open.group)

@@ -50,9 +50,9 @@ private:
     instant resolve_at = instant::max(); // the earliest next `resolve`
     scoped_token_ptr token = {};         // null until it is resolved
     storage::catalog_table::service_ptr record = {};
-    std::string node_address = {};
-    plan_group* group = nullptr; // null until it is admitted
-    bool is_shared = false;      // the group's plan lacks its address
+    std::shared_ptr<const model::node> node = {}; // of `record`
+    plan_group* group = nullptr;                  // null until it is admitted
+    bool is_shared = false; // the group's plan lacks its address
     bool needs_own_plan = false;
     shared_plan_ptr sent = {};
   };

@@ -30,6 +30,7 @@ status proxy_service::open(const agent_config& config, http_service& https) {
       config.limits.grpc_max_conns_per_client);
   datacenter_ = config.datacenter;
   domain_ = config.domain;
+  location_ = {config.locality_region, config.locality_zone};
   allows_by_default_ = !intentions_deny_by_default(config);
   checks_tokens_ = config.acl.enabled;
   is_server_ = config.server;
@@ -82,6 +83,7 @@ void proxy_service::start(caf::actor_system& system,
   };
   http::xds::proxy_site site{datacenter_, address_, allows_by_default_};
   site.domain = domain_;
+  site.location = location_;
   site.has_acls = checks_tokens_;
   catalog_proxies_actor catalog;
   if (auto& last = loops_.back(); is_server_ && !listeners_.empty())

@@ -59,6 +59,7 @@ private:
   std::string datacenter_;
   std::string domain_;
   std::string address_; // of this agent
+  model::locality location_;
   bool allows_by_default_ = true;
   bool checks_tokens_ = false;
   bool is_server_ = false;

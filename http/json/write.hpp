@@ -137,6 +137,7 @@ void write(json_writer& json, const model::node& node);
 void write(json_writer& json, const model::check& check);
 void write(json_writer& json, const model::session& session,
            bool ends_exactly = false);
+void write(json_writer& json, const model::locality& location);
 void write(json_writer& json, const model::service_entry& entry);
 void write(json_writer& json, const model::prepared_query& query);
 

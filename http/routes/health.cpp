@@ -16,6 +16,10 @@ action health_checks(const call& c) {
               {.missing = "Missing service name"});
 }
 
+action health_floor(const call& c) {
+  return read(c, query_kind::health_floor, {.missing = "Missing service name"});
+}
+
 action health_ingress(const call& c) {
   return read(
       c, query_kind::ingress_service,
@@ -51,6 +55,9 @@ constexpr auto health_rows = std::to_array({
             "List the mesh-capable instances of a service with their checks",
             "array:ServiceEntry",
             "+read,+select,tag,passing,merge-central-config,peer"}}),
+    route("/v1/health/floor/{service}", health_floor, preset::catalog,
+          {{"GET", "Read the state of a service's MinHealthyPercent", "object",
+            "+read"}}),
     route("/v1/health/ingress/{service}", health_ingress,
           preset::cached_discovery,
           {{"GET", "List ingress gateways of a service", "array:ServiceEntry",

@@ -97,7 +97,8 @@ constexpr parameter parameters[] = {
      "Merge proxy-defaults and service-defaults into the proxy configuration"},
     {"name", "string", "Return only results with this name"},
     {"near", "string",
-     "Sort by round-trip time from this node; _agent means the local agent"},
+     "Sort by round-trip time from this node; _agent means the local agent, "
+     "and _zone sorts the instances of a service by that agent's locality"},
     {"node", "string", "A node name; for events, a regular expression"},
     {"node-id", "string", "The ID of a node"},
     {"proxy-id", "string", "The service ID of a proxy"},

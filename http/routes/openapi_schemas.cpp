@@ -204,6 +204,9 @@ void write_schemas(json_writer& json) {
   write_schema(json, "PreparedQuery", full_query(), {}, show);
   write_schema(json, "Coordinate", full_coordinate(), {}, show);
   auto full = entry_of(full_node(), full_service(), full_check());
+  full.location = std::make_shared<model::locality>();
+  full.is_held = true;
+  full.priority = 1;
   auto blank = entry_of({}, {}, {});
   write_schema(json, "ServiceEntry", full, blank, show);
   write_schema(json, "CatalogService", full, blank,

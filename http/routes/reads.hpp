@@ -57,7 +57,10 @@ inline action read(const call& c, model::query_kind kind,
     return failed_read(*other);
   read_selectors(c.from, out.query);
   out.query.near = c.from.query_value("near");
-  if (out.query.near == "_agent")
+  out.query.by_locality = lists_instances(kind) && out.query.near == "_zone";
+  const bool is_near_agent =
+      out.query.near == "_agent" || out.query.by_locality;
+  if (is_near_agent)
     out.query.near = c.node.node_name;
   if (rules.passing && c.from.has_query("passing")) {
     auto value = c.from.query_value("passing");
@@ -77,7 +80,7 @@ inline action read(const call& c, model::query_kind kind,
   if (out.shows_wan_addresses)
     out.cache_key += "&wan";
   // "_agent" is another node for each agent that forwards the request.
-  if (c.from.query_value("near") == "_agent")
+  if (is_near_agent)
     out.cache_key += "&agent=" + encode_query(out.query.near);
   return out;
 }

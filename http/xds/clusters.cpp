@@ -6,6 +6,7 @@
 #include "http/xds/from_json.hpp"
 #include "http/xds/peering/peering.hpp"
 #include "http/xds/plan.hpp"
+#include "http/xds/zones.hpp"
 #include "protocol/base/ip_address.hpp"
 
 #include <algorithm>
@@ -94,6 +95,12 @@ bool has_host_name(const instances* all) {
       *all, [](auto& one) { return !parse_ip_address(one.address); });
 }
 
+message assignment_of(const plan& to, const std::string& name,
+                      const cluster& wanted) {
+  return load_assignment(
+      name, zone_priorities(wanted.places, to.mesh.site.location).lists());
+}
+
 // The user's cluster, with the mesh's TLS. It has our name, for our listener,
 // and its own, for one of the user's.
 void add_given_cluster(plan& to, const cluster& wanted, escape_hatch given) {
@@ -107,7 +114,7 @@ void add_given_cluster(plan& to, const cluster& wanted, escape_hatch given) {
            message(*made)
                .string(envoy::cluster::name, name)
                .embed(envoy::cluster::transport_socket, *wanted.tls));
-    to.add(kind::endpoints, name, load_assignment(name, wanted.places));
+    to.add(kind::endpoints, name, assignment_of(to, name, wanted));
   }
 }
 
@@ -127,7 +134,7 @@ void choose_protocol(message& cluster, std::string_view protocol) {
 }
 
 void add_cluster(plan& to, const cluster& wanted) {
-  auto places = load_assignment(wanted.name, wanted.places);
+  auto places = assignment_of(to, wanted.name, wanted);
   message made;
   made.string(envoy::cluster::name, wanted.name);
   if (std::ranges::any_of(wanted.places, has_host_name)) {
@@ -239,7 +246,8 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
         first.datacenter == to.mesh.site.datacenter &&
         are_plain_endpoints(ways.front().places))
       to.out.sources[made.name] = {to.mesh.mark_endpoints_only(first),
-                                   first.how.only_passing};
+                                   first.how.only_passing,
+                                   to.mesh.site.location};
   }
 }
 

@@ -4,6 +4,7 @@
 #include "http/xds/extensions/apply.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
+#include "protocol/model/discovery/zones.hpp"
 
 #include <utility>
 
@@ -74,6 +75,7 @@ result<configuration> configure_proxy(mesh& all,
   auto* own = all.identity_of(service, mesh::need::vital);
   if (!own || !trust)
     return not_available_yet();
+  all.site.location = locality_of(proxy.instance, all.site.location);
   plan made{all, proxy, service,
             effective_settings(proxy.own, all.service_settings(service),
                                all.global_settings())};

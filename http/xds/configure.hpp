@@ -17,6 +17,7 @@ inline constexpr std::size_t unproven_services_max = 16;
 struct endpoint_source {
   std::string query;
   bool only_passing = false;
+  model::locality caller = {};
   bool operator==(const endpoint_source&) const = default;
 };
 using endpoint_sources = std::map<std::string, endpoint_source>; // by cluster

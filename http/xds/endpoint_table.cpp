@@ -28,33 +28,44 @@ void endpoint_table::update(const model::record_set_ptr& records) {
   if (!is_reusable || changes > changes_max) {
     *this = endpoint_table(only_passing_);
     for (const auto& endpoint : list_endpoints(*records, only_passing_, false))
-      insert({rows_.end(), encoded_.size()}, endpoint);
+      insert({rows_[endpoint.location].end(),
+              encoded_.endpoints[endpoint.location].size()},
+             endpoint);
   }
   version_ = records;
 }
 
 endpoint_table::position endpoint_table::find(const instance& endpoint) {
+  auto& rows = rows_[endpoint.location];
   position found{std::ranges::partition_point(
-      rows_, [&](const row& entry) { return *entry.endpoint < endpoint; })};
-  for (auto earlier = rows_.begin(); earlier != found.at; ++earlier)
+      rows, [&](const row& entry) { return *entry.endpoint < endpoint; })};
+  for (auto earlier = rows.begin(); earlier != found.at; ++earlier)
     found.offset += earlier->size;
   return found;
 }
 
 void endpoint_table::insert(position where, const instance& endpoint) {
   auto field = endpoint_field(endpoint);
-  encoded_.insert(where.offset, field.bytes());
-  rows_.insert(where.at,
-               {std::make_unique<instance>(endpoint), field.bytes().size()});
+  encoded_.endpoints[endpoint.location].insert(where.offset, field.bytes());
+  encoded_.census.add(endpoint.location, counts_of(endpoint));
+  rows_[endpoint.location].insert(
+      where.at, {std::make_unique<instance>(endpoint), field.bytes().size()});
   special_ += is_plain_endpoint(endpoint) ? 0 : 1;
 }
 
 void endpoint_table::erase(const instance& endpoint) {
   auto [at, offset] = find(endpoint);
-  if (at == rows_.end() || *at->endpoint != endpoint)
+  const auto& zone = endpoint.location;
+  auto& rows = rows_[zone];
+  if (at == rows.end() || *at->endpoint != endpoint)
     return; // a server has sent different records with one hash
-  encoded_.erase(offset, at->size);
-  rows_.erase(at);
+  encoded_.endpoints[zone].erase(offset, at->size);
+  encoded_.census.remove(zone, counts_of(endpoint));
+  rows.erase(at);
+  if (rows.empty()) {
+    rows_.erase(zone);
+    encoded_.endpoints.erase(zone);
+  }
   special_ -= is_plain_endpoint(endpoint) ? 0 : 1;
 }
 

@@ -3,7 +3,7 @@
 // The encoded endpoints of one service. Envoy needs all of them after each
 // change, but only the changed ones are encoded again.
 
-#include "http/xds/proxy.hpp"
+#include "http/xds/zones.hpp"
 #include "protocol/model/record_set.hpp"
 
 namespace praetor::http::xds {
@@ -15,8 +15,8 @@ public:
   void update(const model::record_set_ptr& records);
   /// See `are_plain_endpoints`.
   bool is_plain() const { return special_ == 0; }
-  /// The `lb_endpoints` fields of a locality, sorted like `read_instances`.
-  const std::string& encoded() const { return encoded_; }
+  /// The `lb_endpoints` fields of each zone, sorted like `read_instances`.
+  const encoded_zones& encoded() const { return encoded_; }
 
 private:
   struct row {
@@ -34,8 +34,8 @@ private:
 
   bool only_passing_;
   model::record_set_ptr version_;
-  std::vector<row> rows_;
-  std::string encoded_;
+  std::map<model::locality, std::vector<row>> rows_;
+  encoded_zones encoded_;
   std::size_t special_ = 0; // endpoints that are not plain
 };
 

@@ -11,8 +11,9 @@ constexpr int as_all_endpoints = -1;
 constexpr int as_passing_endpoints = -2;
 
 struct shared_endpoints {
-  std::string endpoints;          // see `encoded_assignment`
-  mutable resources encoded = {}; // by cluster
+  encoded_zones zones;
+  /// By the locality of the proxy, and by cluster.
+  mutable std::map<model::locality, resources> encoded = {};
 };
 
 result<shared_endpoints> encode_endpoints(const answer& response,
@@ -26,8 +27,11 @@ result<shared_endpoints> encode_endpoints(const answer& response,
   } else if (auto all = read_instances(response.body(), only_passing, false);
              all && are_plain_endpoints(*all)) {
     shared_endpoints shared;
-    for (const auto& endpoint : *all)
-      shared.endpoints += endpoint_field(endpoint).bytes();
+    for (const auto& endpoint : *all) {
+      shared.zones.endpoints[endpoint.location] +=
+          endpoint_field(endpoint).bytes();
+      shared.zones.census.add(endpoint.location, counts_of(endpoint));
+    }
     return shared;
   }
   return fail(errc::unsupported, "the instances need a complete plan");
@@ -53,9 +57,10 @@ with_updated_endpoints(const resource_set& current,
     const auto* shared = shared_endpoints_of(response, source.only_passing);
     if (!shared)
       return nullptr;
-    auto& encoded = shared->encoded[cluster];
+    auto& encoded = shared->encoded[source.caller][cluster];
     if (!encoded.bytes)
-      encoded = make_resource(encoded_assignment(cluster, shared->endpoints));
+      encoded = make_resource(
+          encoded_assignment(cluster, shared->zones.priorities(source.caller)));
     if (!updated)
       updated = std::make_shared<resource_set>(current);
     (*updated)[static_cast<std::size_t>(kind::endpoints)][cluster] = encoded;

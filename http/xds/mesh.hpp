@@ -27,6 +27,7 @@ struct proxy_site {
   std::string envoy_version = {};
   std::string domain = "consul."; // in the TLS names of servers
   bool has_acls = false;
+  model::locality location = {}; // of the node, unless the proxy has its own
 };
 
 /// Whether the instances affect nothing but the endpoints of their cluster.

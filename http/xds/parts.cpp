@@ -111,31 +111,27 @@ message endpoint_field(const instance& endpoint) {
 }
 
 message encoded_assignment(const std::string& cluster,
-                           const std::string& endpoints) {
-  message out;
-  out.string(envoy::cluster_load_assignment::cluster_name, cluster)
-      .string(envoy::cluster_load_assignment::endpoints,
-              locality(endpoints, 0));
-  return out;
-}
-
-message load_assignment(const std::string& cluster,
-                        const std::vector<const std::vector<instance>*>& all) {
+                           const std::vector<std::string>& priorities) {
   message out;
   out.string(envoy::cluster_load_assignment::cluster_name, cluster);
-  for (unsigned i = 0; i < all.size(); ++i) {
-    message endpoints;
-    for (const auto& endpoint : *all[i])
-      endpoints.merge(endpoint_field(endpoint));
+  for (unsigned i = 0; i < priorities.size(); ++i)
     out.string(envoy::cluster_load_assignment::endpoints,
-               locality(endpoints.bytes(), i));
-  }
-  if (all.size() > 1)
+               locality(priorities[i], i));
+  if (priorities.size() > 1)
     out.embed(envoy::cluster_load_assignment::policy,
               message().wrapper(
                   envoy::load_assignment_policy::overprovisioning_factor,
                   all_or_none));
   return out;
+}
+
+message load_assignment(const std::string& cluster,
+                        const std::vector<const std::vector<instance>*>& all) {
+  std::vector<std::string> priorities(all.size());
+  for (std::size_t i = 0; i < all.size(); ++i)
+    for (const auto& endpoint : *all[i])
+      priorities[i] += endpoint_field(endpoint).bytes();
+  return encoded_assignment(cluster, priorities);
 }
 
 message ring_hash_fields(const model::ring_hash_config& ring) {

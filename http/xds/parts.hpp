@@ -50,9 +50,10 @@ protobuf::message address_of(const std::string& address, int port,
 protobuf::message
 load_assignment(const std::string& cluster,
                 const std::vector<const std::vector<instance>*>& all);
-/// The same for one priority, from concatenated results of `endpoint_field`.
-protobuf::message encoded_assignment(const std::string& cluster,
-                                     const std::string& endpoints);
+/// The same from concatenated results of `endpoint_field`.
+protobuf::message
+encoded_assignment(const std::string& cluster,
+                   const std::vector<std::string>& priorities);
 protobuf::message endpoint_field(const instance& endpoint);
 
 /// The fields of a Cluster that balances by a ring of this size.

@@ -89,6 +89,8 @@ struct instance {
   bool is_dialed_directly = false; // according to its registration
   std::string virtual_address = {}; // its tagged address "virtual"
   bool supports_peers = false;      // its agent enforces intentions for peers
+  bool needs_floor = false;         // healthy only because of MinHealthyPercent
+  model::locality location = {};    // only with PrioritizeByLocality
   friend auto operator<=>(const instance&, const instance&) = default;
 };
 

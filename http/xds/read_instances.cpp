@@ -4,6 +4,7 @@
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/responses.hpp"
+#include "http/xds/zones.hpp"
 #include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
@@ -39,6 +40,12 @@ void judge(const model::service_entry& entry, bool only_passing,
   const auto& weights = entry.service->weights;
   if (has_warning && weights.warning == 0)
     out.is_healthy = false;
+  if (entry.is_held) {
+    out.needs_floor = !out.is_healthy || out.is_unproven;
+    out.is_healthy = true;
+    out.is_unproven = false;
+    has_warning = false;
+  }
   // Envoy knows no weight of 0, and at most this one.
   out.weight = static_cast<std::uint64_t>(
       std::clamp(has_warning ? weights.warning : weights.passing, 1, 128));
@@ -76,6 +83,8 @@ instance describe_instance(const model::service_entry& entry, bool only_passing,
       std::ranges::none_of(entry.checks, [](auto& check) {
         return check->id == "serfHealth" && check->service_id.empty();
       });
+  if (!from_afar)
+    out.location = locality_of(entry);
   judge(entry, only_passing, out);
   return out;
 }
@@ -118,6 +127,7 @@ instance read_instance(const json::value& from, bool only_passing,
                      .output = text_of(check, "Output"),
                      .service_id = text_of(check, "ServiceID"),
                      .type = text_of(check, "Type")}));
+  read_discovery_rules(from, entry);
   auto out = describe_instance(entry, only_passing, from_afar);
   out.is_dialed_directly =
       truth_of(member_of(member_of(service, "Proxy"), "TransparentProxy"),

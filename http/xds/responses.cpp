@@ -3,6 +3,7 @@
 #include "http/json/read.hpp"
 #include "http/xds/format_string.hpp"
 #include "protocol/model/json_reader.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
 
 #include <re2/re2.h>
@@ -70,6 +71,8 @@ void decode_service(const response_value& json, model::service& service) {
   json["Address"].read(service.address);
   json["Port"].read(service.port);
   json["Meta"].read(service.meta);
+  model::set_later_member(service.later_json.text, "Locality",
+                          json["Locality"].raw());
   auto& addresses = service.tagged_addresses.emplace();
   for (auto tagged = json["TaggedAddresses"];
        const auto& [tag, text] : tagged.members()) {

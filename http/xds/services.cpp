@@ -7,6 +7,7 @@
 #include "http/xds/grpc_clusters.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/zones.hpp"
 
 namespace praetor::http::xds {
 
@@ -60,7 +61,8 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
           places.push_back(&all.instances_of(by->targets.at(id)));
       all.budget.spend(name, cluster_bytes(*places.back()));
       routed.targets.at(end->target).name =
-          add_grpc_cluster(out.resources, first.name, places,
+          add_grpc_cluster(out.resources, first.name,
+                           zone_priorities(places, all.site.location).lists(),
                            or_empty(resolver_of(all, first).load_balancer));
     }
     add(kind::listener, name,

@@ -48,6 +48,8 @@ inline constexpr std::array features = {
             "the ACL policy builtin/viewer"},
     feature{"local-logins", "ft_ll", "local_logins_since",
             "auth methods and local tokens in secondary datacenters"},
+    feature{"discovery-rules", "ft_dr", "discovery_rules_since",
+            "PrioritizeByLocality and MinHealthyPercent in config entries"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -148,9 +148,8 @@ void fields(Archive& a, T& x) {
   moment(a, upto);
 }
 
-template <class Archive, class T>
-requires is_a<T, reap_tombstones> || is_a<T, reap_mesh_indexes>
-void fields(Archive& a, T& x) {
+template <is_some<reap_tombstones, reap_mesh_indexes, floor_expire> T>
+void fields(auto& a, T& x) {
   auto& [upto] = x;
   a.number(upto);
 }
@@ -322,6 +321,8 @@ constexpr auto command_table = [] {
           55, {client_limit_gate, unfenced, rare_request, untimed}),
       tagged<login_home_set>(56, {needs<feature_id::local_logins>, unfenced,
                                   rare_request, untimed}),
+      tagged<floor_expire>(57, {needs<feature_id::discovery_rules>, unfenced,
+                                rare_request, untimed}),
   };
 }();
 

@@ -179,6 +179,13 @@ struct reap_mesh_indexes {
   bool operator==(const reap_mesh_indexes&) const = default;
 };
 
+/// Stops counting towards MinHealthyPercent the instances that have failed
+/// since this index or longer. A floor that holds retains those on live hosts.
+struct floor_expire {
+  modify_index upto = 0;
+  bool operator==(const floor_expire&) const = default;
+};
+
 /// Forgets the tombstones up to the index. Listings may then report an older
 /// index for a prefix, so the leader proposes this only after a long time.
 struct reap_tombstones {
@@ -313,7 +320,7 @@ using any_command = std::variant<
     query_remove, restore_part, restore_abort, coordinate_update, acl_change,
     mesh_command, session_renew, end_overdue, keys_restore, journal_note,
     migration_command, peering_command, enrollment_command, client_limit_set,
-    reap_mesh_indexes, login_home_set>;
+    reap_mesh_indexes, login_home_set, floor_expire>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
@@ -328,7 +335,7 @@ template <class T>
 concept server_command =
     among<T, reap_tombstones, reap_mesh_indexes, restore_part, restore_abort,
           session_renew, end_overdue, journal_note, migration_command,
-          peering_command, enrollment_command, login_home_set>;
+          peering_command, enrollment_command, login_home_set, floor_expire>;
 
 std::string encode(const command& what);
 /// Appends the same bytes.

@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
+#include "protocol/model/discovery/rules.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 
 #include <algorithm>
@@ -129,6 +130,13 @@ status mesh_gate(command& proposed, feature_set enabled) {
   if (!enabled.allows(feature_id::later_records) &&
       is_of_later_release(*change))
     return closed_gate_error();
+  if (const auto* put = std::get_if<config_put>(&*change);
+      put && has_discovery_rule(&put->entry) &&
+      !enabled.allows(feature_id::discovery_rules))
+    return fail(errc::unavailable,
+                "PrioritizeByLocality and MinHealthyPercent require the "
+                "discovery-rules feature (see 'praetor operator features'): "
+                "upgrade all servers first");
   if (enabled.allows(feature_id::current_api))
     return {};
   auto ok = adapt_to_older_servers(*change);

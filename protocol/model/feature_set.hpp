@@ -17,6 +17,7 @@ enum class feature_id : std::uint8_t {
   client_limits,
   viewer_policy,
   local_logins,
+  discovery_rules,
 };
 
 /// The features that all servers have. By default, none is blocked.

@@ -83,9 +83,13 @@ std::string tag_check_output(const std::vector<std::string>& tags,
   return text;
 }
 
+bool has_added_tags(const check& record) {
+  return record.output.starts_with(tags_added_prefix);
+}
+
 bool has_added_tag(const check& record, const std::string& tag) {
   std::string_view output = record.output;
-  return output.starts_with(tags_added_prefix) &&
+  return has_added_tags(record) &&
          output.substr(0, output.find('\n')).find(' ' + model::quoted(tag)) !=
              std::string_view::npos;
 }

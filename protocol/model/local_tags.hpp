@@ -24,6 +24,7 @@ std::string tag_check_output(const std::vector<std::string>& tags,
 
 /// Whether a record of the catalog is a tag check that has added the tag.
 bool has_added_tag(const check& record, const std::string& tag);
+bool has_added_tags(const check& record);
 
 /// Whether the result of one tag check is also valid for the other.
 bool is_same_tag_check(check_definition left, check_definition right);

@@ -68,13 +68,22 @@ enum class query_kind : std::uint8_t {
   federation_states,
   // The services that the named one may call.
   intention_upstreams,
-  failures, // only an index; see actors/serving/summaries.cpp
+  health_floor, // the state of a service's MinHealthyPercent
+  failures,     // only an index; see actors/serving/summaries.cpp
   // Cluster peering (mesh_answer.hpp):
   peerings, // only an index; callers read the state
   mesh_peers,
   imported_upstreams, // the imported services that have virtual IPs
 };
 inline constexpr auto query_kind_last = query_kind::imported_upstreams;
+
+/// Whether the result is the instances, proxies or gateways of one service.
+inline bool lists_instances(query_kind kind) {
+  using enum query_kind;
+  return kind == health_service || kind == health_connect ||
+         kind == catalog_service || kind == catalog_connect ||
+         kind == ingress_service;
+}
 
 struct read_query {
   query_kind kind = query_kind::kv_get;
@@ -97,6 +106,7 @@ struct read_query {
   bool for_gateway = false;   // mesh_peers
   bool global = false;        // usage of all datacenters
   bool recurse = false;       // keys_at
+  bool by_locality = false;   // `near` sorts by zone, not by round-trip time
   modify_index at = 0;        // keys_at
   /// kv_list, health_service: the client has the answer of this index, and
   /// wants the difference.

@@ -257,6 +257,9 @@ query_descriptor descriptor_of(query_kind kind) {
             record_kind::service_entry, catalog_rules, anyone};
   case query_kind::health_state:
     return {coarse_index, on_state, record_kind::check, catalog_rules, anyone};
+  case query_kind::health_floor:
+    return {coarse_index, on<topic::service, topic::connect, all_config>,
+            no_filter, token, needs_named<resource::service>};
   case query_kind::session_info:
     return {homed | coarse_index, on_session, no_filter, session_rules, anyone};
   case query_kind::session_list:

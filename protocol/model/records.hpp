@@ -193,12 +193,26 @@ struct session {
   friend bool operator==(const session&, const session&) = default;
 };
 
+struct locality {
+  std::string region;
+  std::string zone;
+
+  bool empty() const { return region.empty() && zone.empty(); }
+  friend auto operator<=>(const locality&, const locality&) = default;
+};
+
 /// One instance, its node, and the checks that apply to it: the node's first,
 /// then its own. Health queries and DNS are answered from these.
 struct service_entry {
   std::shared_ptr<const model::node> node;
   std::shared_ptr<const model::service> service;
   std::vector<std::shared_ptr<const model::check>> checks;
+  /// Null unless the service has PrioritizeByLocality.
+  std::shared_ptr<const locality> location = {};
+  /// MinHealthyPercent keeps the instance in answers although a check fails.
+  bool is_held = false;
+  /// Only in responses to `?near=_zone`.
+  std::optional<std::uint8_t> priority = {};
 };
 
 /// The worst status among checks: critical, else warning, else passing.

@@ -7,11 +7,6 @@
 
 namespace praetor::model {
 
-struct locality {
-  std::string region;
-  std::string zone;
-};
-
 struct node_extras {
   std::optional<model::locality> locality;
 };

@@ -4,6 +4,7 @@
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/clients/limits.hpp"
 #include "storage/state/codec_fields.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/enrollment/snapshot.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/mesh/mesh_codec.hpp"
@@ -211,6 +212,8 @@ void state_encoder::continue_stage() {
     return add_table(what_.queries);
   case state_record::client_limit:
     return add_table(client_limits_of(what_).records);
+  case state_record::floor_failure:
+    return add_table(floors_of(what_).failing_since());
   case state_record::acl:
     return add_some([&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
                     [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
@@ -287,6 +290,7 @@ status state_decoder::take(std::string_view record) {
   case state_record::tombstone:
   case state_record::service_index:
   case state_record::connect_index:
+  case state_record::floor_failure:
     return take_index(kind, body);
   case state_record::key_limit:
   case state_record::session_limit:
@@ -387,6 +391,10 @@ status state_decoder::take_index(state_record kind, std::string_view body) {
     return made_.catalog.restore_service_index(name, at);
   if (kind == state_record::connect_index)
     return made_.catalog.restore_connect_index(name, at);
+  if (kind == state_record::floor_failure) {
+    floor_failures_.put(name, at);
+    return {};
+  }
   PRAETOR_ASSERT(kind == state_record::tombstone);
   return made_.shard_for(name).restore_tombstone(name, at);
 }
@@ -474,6 +482,7 @@ result<state> state_decoder::finish() && {
   PRAETOR_ASSERT(begun_);
   if (auto ok = journal_.finish(made_); !ok)
     return ok.failure();
+  made_.floors = floor_table::load(made_, floor_failures_);
   return std::move(made_);
 }
 

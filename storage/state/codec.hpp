@@ -49,6 +49,7 @@ enum class state_record : std::uint8_t {
   migration = 45,
   enrollment = 47,
   client_limit = 48,
+  floor_failure = 49, // since when an instance with a floor has failed
 };
 
 /// The order of the kinds in the stream.
@@ -62,9 +63,9 @@ inline constexpr std::array state_record_order = {
     state_record::autopilot,     state_record::prepared_query,
     state_record::acl,           state_record::mesh,
     state_record::peering,       state_record::enrollment,
-    state_record::client_limit,  state_record::journal,
-    state_record::restore_part,  state_record::migration,
-    state_record::end,
+    state_record::client_limit,  state_record::floor_failure,
+    state_record::journal,       state_record::restore_part,
+    state_record::migration,     state_record::end,
 };
 
 /// The position of a kind in the stream; past the end for an unknown kind.
@@ -138,6 +139,7 @@ private:
   status take_record(std::string_view body);
 
   state made_;
+  radix_tree<modify_index> floor_failures_;
   std::shared_ptr<state_repairer> repairer_ =
       std::make_shared<state_repairer>();
   journal_decoder journal_;

@@ -2,6 +2,7 @@
 // protocol/model/query_descriptor.cpp.
 
 #include "storage/state/catalog/distance_sort.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/history/deltas.hpp"
 #include "storage/state/kv/key_reads.hpp"
@@ -154,6 +155,8 @@ modify_index peerings_index(const state& from, const read_query&) {
 // -- versions -----------------------------------------------------------------
 
 modify_index distances(const state& from, const read_query& query) {
+  if (query.by_locality)
+    return from.catalog.nodes_changed();
   return query.near.empty() ? 0 : from.catalog.coordinates_changed();
 }
 
@@ -223,7 +226,7 @@ read_answer complete(const state& from, const read_query& query,
   read_answer answer{local_index(from, query), std::move(found)};
   if (auto* list = std::get_if<model::session_list>(&answer.records))
     answer.limits = limits_of(from, *list);
-  if (!query.near.empty())
+  if (!query.near.empty() && !query.by_locality)
     std::visit(by_distance{from.catalog, query.near}, answer.records);
   return answer;
 }
@@ -400,6 +403,9 @@ read_descriptor row_of(query_kind kind) {
   case query_kind::intention_match:
     return {local, mesh<find_matches>, newest<intentions>, by_index,
             many::intentions};
+  case query_kind::health_floor:
+    return {local, mesh<floor_of>, newest<services, checks, entries>, by_index,
+            many::never};
   case query_kind::intention_upstreams:
     return {local, mesh<find_upstreams>,
             newest<entries, intentions, virtual_ips>, by_index,

@@ -1,5 +1,7 @@
 #include "storage/state/reads.hpp"
 
+#include "protocol/model/discovery/floor.hpp"
+#include "storage/state/discovery/entries.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
 #include <algorithm>
@@ -108,20 +110,30 @@ bool has_requested_tags(const model::service& instance,
 bool has_requested_state(const model::service_entry& entry,
                          const read_query& query) {
   return has_meta(*entry.node, query.node_meta) &&
-         (!query.passing_only || all_pass(entry));
+         (!query.passing_only || entry.is_held || all_pass(entry));
 }
 
 answer_records find_entries(const state& from, const read_query& query) {
   model::entry_list found;
   auto instances = find_instances(from, query);
   found.reserve(instances.size());
+  entry_reader reader(from, {}); // `from` has the catalog of the query's peer
   for (auto& instance : instances) {
     if (!has_requested_tags(*instance, query))
       continue;
-    auto entry = from.catalog.entry_of(instance);
-    if (has_requested_state(entry, query))
+    auto entry = reader.read(instance);
+    if (has_meta(*entry.node, query.node_meta))
       found.push_back(std::move(entry));
   }
+  if (query.by_locality)
+    sort_by_locality(from, query, found);
+  if (!query.passing_only)
+    return found;
+  std::erase_if(
+      found, [&](auto& entry) { return !has_requested_state(entry, query); });
+  for (auto& entry : found)
+    if (entry.is_held)
+      entry = with_effective_checks(entry);
   return found;
 }
 

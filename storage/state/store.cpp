@@ -4,6 +4,7 @@
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "storage/state/clients/limits.hpp"
+#include "storage/state/discovery/updater.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/history/remember.hpp"
 #include "storage/state/kv/key_restore.hpp"
@@ -108,6 +109,10 @@ public:
 
   void operator()(const model::reap_mesh_indexes& command) {
     on_.catalog.reap_connect_indexes(command.upto);
+  }
+
+  void operator()(const model::floor_expire& command) {
+    expire_floors(on_, at_, command, changes_);
   }
 
   void operator()(const model::autopilot_set& command) {
@@ -296,6 +301,7 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
   auto told = changes.topics.size();
   memory remembers(on, at + on.ahead, command, when);
   virtual_ip_assigner virtual_ips(on);
+  const discovery_updater discovery(on);
   applier step(on, at + on.ahead, changes);
   if (is_fenced(on) && writes_homed_data(command))
     step.refuse(fenced_write());
@@ -303,6 +309,7 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
     std::visit(step, command);
   on.applied = at;
   virtual_ips.update(on, at + on.ahead, changes);
+  discovery.update(on, at + on.ahead, changes);
   remembers.note(on, changes);
   tell_gateways(on, told, changes);
   return step.take();

@@ -24,6 +24,7 @@ namespace praetor::storage {
 /// on it, because the log contains commands, not shards.
 inline constexpr std::size_t kv_shards_default = 4;
 
+class floor_table;
 class mesh_table;
 class restore_decoder;
 struct client_limit_table;
@@ -90,6 +91,8 @@ struct state {
   std::shared_ptr<const enrollment_table> enrollment;
   /// Null while no rate limit is set (clients/limits.hpp).
   std::shared_ptr<const client_limit_table> client_limits;
+  /// Null while no service has MinHealthyPercent (discovery/floors.hpp).
+  std::shared_ptr<const floor_table> floors;
 };
 
 /// The same, but an empty table instead of null.

@@ -139,7 +139,8 @@ def tokens(binary):
 
 def finds_healthy(binary, *program, **environment):
     """The program serves at two ports, and tells which ones its calls reach."""
-    node = Node(binary).start()
+    zones = [{"region": "east", "zone": zone} for zone in "ab"]
+    node = Node(binary, config={"locality": zones[0]}).start()
     bootstrap = {"node": {"id": "test"}, "xds_servers": [{
         "server_uri": f"{node.address}:8502", "server_features": ["xds_v3"],
         "channel_creds": [{"type": "insecure"}]}]}
@@ -149,10 +150,11 @@ def finds_healthy(binary, *program, **environment):
                 GRPC_XDS_BOOTSTRAP_CONFIG=json.dumps(bootstrap),
                 **environment)) as client:
         try:
-            for port in client.stdout.readline().split():
+            ports = client.stdout.readline().split()
+            for port, zone in zip(ports, zones, strict=True):
                 node.put("/v1/agent/service/register", {
                     "Name": "web", "ID": port, "Port": int(port),
-                    "Address": "127.0.0.1", "Check": {
+                    "Address": "127.0.0.1", "Locality": zone, "Check": {
                         "CheckID": port, "TTL": "600s", "Status": "passing"}})
 
             def reached():
@@ -162,6 +164,14 @@ def finds_healthy(binary, *program, **environment):
 
             first, second = until("both are called", lambda: len(
                 found := reached()) == 2 and found)
+            define(node, "service-resolver", "web",
+                   PrioritizeByLocality={"Mode": "failover"})
+            until("the own zone", lambda: reached() == ports[:1])
+            node.put(f"/v1/agent/check/fail/{ports[0]}")
+            until("the other zone", lambda: reached() == ports[1:])
+            node.put(f"/v1/agent/check/pass/{ports[0]}")
+            until("the own zone again", lambda: reached() == ports[:1])
+            node.http("DELETE", "/v1/config/service-resolver/web").ok()
             node.put(f"/v1/agent/check/fail/{first}")
             until("the healthy one", lambda: reached() == [second])
 

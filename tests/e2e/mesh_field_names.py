@@ -20,7 +20,8 @@ def block_after(text, start):
 
 def read_descriptions():
     """Maps each struct with a `describe` function to {field: C++ type}."""
-    text = source_of(*MODEL.rglob("*.hpp"), *MODEL.parent.glob("stored_*.hpp"))
+    text = source_of(*MODEL.rglob("*.hpp"), *MODEL.parent.glob("stored_*.hpp"),
+                     MODEL.parent / "records.hpp")
     structs = {}
     for name, bound, body in re.findall(
             r"is_a<(\w+)> T>\nvoid describe\(V& v, T& x\) {"

@@ -34,6 +34,7 @@ INCIDENTS = [
     ('agent_job_problem{severity="warning"}', "1x10", "JobFailing"),
     ('agent_job_problem{severity="error"}', "_x8 1x2", "JobError"),
     ('agent_job_problem{severity="error"}', "1x8 stale", ""),
+    ('agent_job_problem{name="health-floor"}', "1x10", "FloorHolding"),
     ("members_with_problems", "0x10", ""),
     ("members_with_problems", "2x10", "AgentsWithProblems"),
     ("migration_lag_ms_replica", "400x10", ""),

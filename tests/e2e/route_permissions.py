@@ -323,6 +323,7 @@ rows(("GET /v1/config/proxy-defaults/global", VALID),
      ("GET /v1/connect/ca/roots", OPEN),
      ("GET /v1/connect/ca/configuration", "operator:write"),
      ("GET /v1/connect/topology", "operator:read"),
+     ("GET /v1/health/floor/guarded", "service:read"),
      ("GET /v1/internal/intention-upstreams/guarded", "service:read"),
      # As for all imports, write access to any service is enough.
      ("GET /v1/internal/imported-upstreams", "service=unrelated:write"),

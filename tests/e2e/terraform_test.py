@@ -46,6 +46,7 @@ resource "consul_config_entry" "defaults" {
   name        = "global"
   config_json = jsonencode({
     Config = { protocol = "http" }, AccessLogs = {}, TransparentProxy = {}
+    PrioritizeByLocality = { Mode = "failover" }
   })
 }
 resource "consul_config_entry" "intentions" {

@@ -447,6 +447,9 @@ struct to_text {
   }
   void operator()(const intention_upstream& upstream) { out += upstream.name; }
   void operator()(const federation_state& state) { out += state.datacenter; }
+  void operator()(const floor_status& floor) {
+    out += std::to_string(floor.instances.held);
+  }
   void operator()(const mesh_peers& found) {
     for (auto& peer : found.peers)
       out += peer.name;

@@ -1,5 +1,6 @@
 #include "actors/agent/diagnostics/self_checks.hpp"
 
+#include "actors/agent/diagnostics/floor_check.hpp"
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/descriptors.hpp"
 #include "actors/base/host_limits.hpp"
@@ -117,6 +118,7 @@ void poll_job_states(const agent_context& context) {
   report_job_state(jobs, raft_snapshot_job, disk.is_snapshot_failing(),
                    "the Raft log keeps growing");
   poll_peerings(*context.published);
+  poll_floors(*context.published);
   for (const auto& job : jobs.records())
     if (job.failing_since && job.name == bootstrap_entries_job.name &&
         !lacks_bootstrap_entry(context, job.instance))

@@ -107,6 +107,7 @@ struct dns_explanation {
   bool pretty = false;
   bool is_enabled = false;
   bool only_passing = false;
+  model::locality location; // empty unless the lookup may prefer a zone
   bool multiple_tags = false;
   bool weighted_order = false;
   std::string token_source; // empty: ACLs are disabled
@@ -135,6 +136,10 @@ http::rendered_ptr render_dns_explanation(const dns_explanation& explanation,
   json.begin_object();
   json.field("Enabled", explanation.is_enabled);
   json.field("OnlyPassing", explanation.only_passing);
+  if (!explanation.location.empty()) {
+    json.key("Locality");
+    write(json, explanation.location);
+  }
   if (explanation.multiple_tags)
     json.field("MultipleTags", true);
   if (explanation.weighted_order)
@@ -248,14 +253,18 @@ void explain_dns(caf::scheduled_actor* self, const agent_context_ptr& context,
           400, "invalid name: a DNS name has at most 255 bytes, in labels of 1 "
                "to 63 bytes"));
   }
+  auto question = question_in_packet(packet, zones);
+  if (question.what != dns::asked::kind::prepared &&
+      (question.datacenter.empty() ||
+       model::equal_folded(question.datacenter, config->datacenter)))
+    explanation.location = {config->locality_region, config->locality_zone};
   if (context->access == nullptr)
     return query_responder(*context, packet, explanation, respond);
   auto tokens = context->tokens->now();
   auto secret = dns_secret(*tokens);
   explanation.token_source = dns_token_source(*tokens);
   ask_rights(self, {context->access, context->cluster, context->datacenters},
-             secret,
-             [=, question = question_in_packet(packet, zones)]() mutable {
+             secret, [=]() mutable {
                auto state = context->published->state.newest();
                assess_dns_token(context->access->rights_of(secret, *state),
                                 question, explanation);

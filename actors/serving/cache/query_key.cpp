@@ -86,13 +86,14 @@ private:
 std::string query_key(const http::read_action& read) {
   const auto& [kind, name, separator, tags, tag_filter, node_meta, passing_only,
                filter, near, segment, acl, linked, intention, merge, with_links,
-               for_operators, for_gateway, global, recurse, at, delta_after,
-               peer, page, changes, intentions, chain, responder] = read.query;
+               for_operators, for_gateway, global, recurse, by_locality, at,
+               delta_after, peer, page, changes, intentions, chain, responder] =
+      read.query;
   return query_key_writer::join(
       'r', kind, name, separator, tags, tag_filter, node_meta, passing_only,
       filter, near, segment, acl, linked, intention, merge, with_links,
-      for_operators, for_gateway, global, recurse, at, delta_after, peer, page,
-      changes, intentions, chain, responder, read.pretty, read.raw,
+      for_operators, for_gateway, global, recurse, by_locality, at, delta_after,
+      peer, page, changes, intentions, chain, responder, read.pretty, read.raw,
       read.as_list, read.form);
 }
 

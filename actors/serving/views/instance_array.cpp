@@ -29,10 +29,20 @@ instance_array::entries_of(const model::record_set_ptr& records) {
   if (!is_reusable || changes > array_changes_max) {
     entries_ = std::make_shared<dns::service_entries>();
     records_.clear();
+    zones_ = {};
     records->each([&](const auto& record) { apply(nullptr, record); });
   }
   version_ = records;
   return entries_;
+}
+
+std::optional<model::proximity>
+instance_array::reach(const model::record_set_ptr& records,
+                      const dns::settings& rules) {
+  const std::scoped_lock lock(mutex_);
+  if (version_ != records)
+    return std::nullopt;
+  return zones_.reach(rules.location, rules.only_passing);
 }
 
 void instance_array::count_version() {
@@ -53,6 +63,10 @@ void instance_array::apply(const model::listed_record_ptr& before,
   const bool is_present = record != records_.end() && (*record)->key == key;
   const auto* instance =
       after ? std::get_if<model::service_entry>(&after->value) : nullptr;
+  if (is_present)
+    zones_.remove(*entry);
+  if (instance)
+    zones_.add(*instance);
   if (instance && is_present) {
     *record = after;
     *entry = *instance;

@@ -1,6 +1,7 @@
 #include "http/records/catalog/decode_instances.hpp"
 
 #include "http/xds/read_json.hpp"
+#include "http/xds/zones.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -64,6 +65,7 @@ model::service_entry read_dns_entry(const boost::json::value& json) {
     if (check.status != model::check_status::passing)
       entry.checks.push_back(std::make_shared<model::check>(std::move(check)));
   }
+  xds::read_discovery_rules(json, entry);
   return entry;
 }
 

@@ -235,6 +235,13 @@ void write(json_writer& json, const model::session& session,
   json.end_object();
 }
 
+void write(json_writer& json, const model::locality& location) {
+  json.begin_object();
+  json.field("Region", location.region);
+  json.field("Zone", location.zone);
+  json.end_object();
+}
+
 void write(json_writer& json, const model::service_entry& entry) {
   PRAETOR_ASSERT(entry.node != nullptr);
   PRAETOR_ASSERT(entry.service != nullptr);
@@ -248,6 +255,14 @@ void write(json_writer& json, const model::service_entry& entry) {
   for (auto& check : entry.checks)
     write(json, *check);
   json.end_array();
+  if (entry.is_held)
+    json.field("HeldByFloor", true);
+  if (entry.location) {
+    json.key("Locality");
+    write(json, *entry.location);
+  }
+  if (entry.priority)
+    json.field("LocalityPriority", int{*entry.priority});
   json.end_object();
 }
 

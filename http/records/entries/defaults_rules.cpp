@@ -2,6 +2,8 @@
 
 #include "http/records/entries/proxy_values.hpp"
 #include "http/records/entries/rules.hpp"
+#include "protocol/model/discovery/floor.hpp"
+#include "protocol/model/discovery/rules.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 
@@ -114,13 +116,25 @@ std::string limits_fault(const std::optional<model::upstream_limits>& limits) {
   return {};
 }
 
+std::string
+locality_fault(const std::optional<model::locality_priority>& priority) {
+  return is_one_of(or_empty(priority).mode,
+                   {"", "none", model::locality_failover})
+             ? ""
+             : R"(PrioritizeByLocality.Mode: must be "failover" or "none")";
+}
+
 std::string error_in(const model::service_defaults& defaults) {
+  if (defaults.min_healthy_percent < 0 ||
+      defaults.min_healthy_percent > model::floor_percent_max)
+    return "MinHealthyPercent: must be a number from 0 to 100";
   return first_fault({extensions_fault(defaults.extensions),
                       safeguards_fault(xds::settings_in(defaults))});
 }
 
 std::string error_in(const model::proxy_defaults& defaults) {
-  return first_fault({extensions_fault(defaults.extensions),
+  return first_fault({locality_fault(defaults.by_locality),
+                      extensions_fault(defaults.extensions),
                       safeguards_fault(xds::settings_in(defaults))});
 }
 

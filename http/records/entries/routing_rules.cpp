@@ -239,6 +239,8 @@ std::string warning_in(const model::service_splitter& splitter) {
 }
 
 std::string error_in(const model::service_resolver& resolver) {
+  if (auto fault = locality_fault(resolver.by_locality); !fault.empty())
+    return fault;
   auto scope = [](auto& target) {
     return scope_fault("Namespace", target.name_space);
   };

@@ -50,6 +50,8 @@ std::string warning_in(const model::jwt_provider& provider);
 std::string
 passive_check_fault(const std::optional<model::passive_health_check>& check);
 std::string limits_fault(const std::optional<model::upstream_limits>& limits);
+std::string
+locality_fault(const std::optional<model::locality_priority>& priority);
 /// Why Envoy would reject these changes to headers.
 std::string
 headers_fault(const std::optional<model::header_modifiers>& changes);

@@ -119,6 +119,11 @@ result<model::config_entry> read_config_entry(std::string_view body) {
   auto kind = kind_of(*object);
   if (!kind)
     return kind.failure();
+  // Clients send this field empty, which must not need its feature gate.
+  for (auto& member : *object)
+    if (is_weak_name(member.key(), "PrioritizeByLocality") &&
+        is_unset(member.value()))
+      member.value() = nullptr;
   model::config_entry made;
   made.body = model::blank_body(*kind);
   lenient_faults faults;

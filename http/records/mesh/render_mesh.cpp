@@ -143,6 +143,23 @@ struct mesh_writer {
   void operator()(const model::federation_state_list& states) const {
     write_federation(json, asked, states, index);
   }
+  void operator()(const model::floor_status& floor) const {
+    json.begin_object();
+    json.field("MinHealthyPercent", floor.percent);
+    json.field("Holding", floor.is_holding());
+    json.key("Instances");
+    (*this)(floor.instances);
+    json.key("Proxies");
+    (*this)(floor.proxies);
+    json.end_object();
+  }
+  void operator()(const model::floor_counts& counts) const {
+    json.begin_object();
+    json.field("Counted", counts.counted);
+    json.field("Passing", counts.passing);
+    json.field("Held", counts.held);
+    json.end_object();
+  }
   void operator()(const model::mesh_peers& found) const {
     write_mesh_peers(json, found);
   }

@@ -57,8 +57,14 @@ struct service_defaults {
   std::optional<service_rate_limits> rate_limits;
   std::vector<envoy_extension> extensions;
   std::optional<std::uint64_t> max_request_headers_kb;
+  int min_healthy_percent = 0;
   friend bool operator==(const service_defaults&,
                          const service_defaults&) = default;
+};
+
+struct locality_priority {
+  std::string mode; // "failover" or "none"
+  bool operator==(const locality_priority&) const = default;
 };
 
 struct proxy_defaults {
@@ -70,6 +76,7 @@ struct proxy_defaults {
   std::string mutual_tls_mode;
   access_logs_config access_logs;
   std::vector<envoy_extension> extensions;
+  std::optional<locality_priority> by_locality = {};
   friend bool operator==(const proxy_defaults&,
                          const proxy_defaults&) = default;
 };
@@ -200,6 +207,7 @@ struct service_resolver {
   span connect_timeout{};
   span request_timeout{};
   std::optional<load_balancer_config> load_balancer;
+  std::optional<locality_priority> by_locality = {};
   friend bool operator==(const service_resolver&,
                          const service_resolver&) = default;
 };

@@ -34,7 +34,7 @@ void describe(V& v, T& x) {
          mutual_tls_mode, upstreams, destination, max_inbound_connections,
          local_connect_timeout_ms, local_request_timeout_ms,
          balance_inbound_connections, rate_limits, extensions,
-         max_request_headers_kb] = x;
+         max_request_headers_kb, min_healthy_percent] = x;
   v.field("Protocol", protocol, blank::shown);
   named_field(v, "Mode", mode);
   named_field(v, "TransparentProxy", transparent_proxy, blank::shown);
@@ -51,12 +51,19 @@ void describe(V& v, T& x) {
   named_field(v, "RateLimits", rate_limits);
   named_field(v, "EnvoyExtensions", extensions);
   named_field(v, "MaxRequestHeadersKB", max_request_headers_kb);
+  named_field(v, "MinHealthyPercent", min_healthy_percent);
+}
+
+template <class V, is_a<locality_priority> T>
+void describe(V& v, T& x) {
+  auto& [mode] = x;
+  v.field("Mode", mode, blank::left_out);
 }
 
 template <class V, is_a<proxy_defaults> T>
 void describe(V& v, T& x) {
   auto& [config, gateway, expose, mode, transparent_proxy, mutual_tls_mode,
-         access_logs, extensions] = x;
+         access_logs, extensions, by_locality] = x;
   v.field("Config", config, blank::shown);
   named_field(v, "Mode", mode);
   named_field(v, "TransparentProxy", transparent_proxy, blank::shown);
@@ -66,7 +73,7 @@ void describe(V& v, T& x) {
   named_field(v, "AccessLogs", access_logs, blank::shown);
   named_field(v, "EnvoyExtensions", extensions);
   unsupported_field(v, "FailoverPolicy", no_failover_policies);
-  unsupported_field(v, "PrioritizeByLocality", no_locality_priority);
+  named_field(v, "PrioritizeByLocality", by_locality);
 }
 
 template <class V, is_a<header_match> T>
@@ -195,7 +202,7 @@ void describe(V& v, T& x) {
 template <class V, is_a<service_resolver> T>
 void describe(V& v, T& x) {
   auto& [default_subset, subsets, redirect, failover, timeout, request_timeout,
-         load_balancer] = x;
+         load_balancer, by_locality] = x;
   v.field("DefaultSubset", default_subset, blank::left_out);
   v.field("Subsets", subsets, blank::left_out);
   v.field("Redirect", redirect, blank::left_out);
@@ -203,7 +210,7 @@ void describe(V& v, T& x) {
   v.field("ConnectTimeout", timeout, blank::left_out);
   named_field(v, "RequestTimeout", request_timeout);
   named_field(v, "LoadBalancer", load_balancer);
-  unsupported_field(v, "PrioritizeByLocality", no_locality_priority);
+  named_field(v, "PrioritizeByLocality", by_locality);
 }
 
 template <class V, is_a<ingress_service> T>

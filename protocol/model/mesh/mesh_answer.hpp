@@ -2,6 +2,7 @@
 
 // The results of queries about the service mesh. A `read_answer` contains one.
 
+#include "protocol/model/discovery/floor.hpp"
 #include "protocol/model/mesh/federation_state.hpp"
 #include "protocol/model/mesh/gateway_status.hpp"
 #include "protocol/model/mesh/intention.hpp"
@@ -51,7 +52,7 @@ struct mesh_answer {
   std::variant<config_entry_list, gateway_link_list, intention_list,
                intention_matches, result<compiled_chain>, mesh_authority_ptr,
                exported_services, intention_upstream_list,
-               federation_state_list, mesh_peers>
+               federation_state_list, mesh_peers, floor_status>
       what;
   /// The status of the API gateways and routes in a list of config entries.
   std::map<config_entry_ptr, condition_list> conditions = {};

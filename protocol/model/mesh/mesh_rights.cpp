@@ -109,6 +109,7 @@ struct by_mesh_rights {
   void operator()(result<compiled_chain>&) const {}
   void operator()(mesh_authority_ptr&) const {}
   void operator()(exported_services&) const {}
+  void operator()(floor_status&) const {}
 };
 
 } // namespace

@@ -1,6 +1,9 @@
 #include "protocol/model/mesh/sidecar.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/model/discovery/zones.hpp"
+#include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/later_json.hpp"
 
 #include <set>
 
@@ -83,6 +86,9 @@ result<service_definition> make_sidecar(const service_definition& owner,
     made.tags = of.tags;
   if (!made.meta || made.meta->empty())
     made.meta = of.meta;
+  for (const auto& [name, json] : json_members(of.later_json.text))
+    if (name == "Locality" && locality_of(made, {}).empty())
+      set_later_member(made.later_json.text, name, json);
   if (made.proxy->destination_name.empty())
     made.proxy.edit()->destination_name = of.name;
   if (made.proxy->destination_id.empty())

@@ -114,6 +114,16 @@ groups:
             The root certificate of the Connect CA expires within 30 days.
           action: >-
             Rotate it with: praetor connect ca set-config
+      - alert: PraetorFloorHolding
+        expr: consul_agent_job_problem{name="health-floor"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A service is below its MinHealthyPercent, so failing instances
+            still get traffic.
+          action: >-
+            For the services, run: praetor doctor
       - alert: PraetorJobFailing
         expr: consul_agent_job_problem{severity="warning"} > 0
         for: 5m

@@ -39,4 +39,11 @@ std::string joined(std::initializer_list<std::string_view> parts) {
   return key;
 }
 
+std::string index_key(modify_index index) {
+  std::string bytes(sizeof index, '\0');
+  for (auto byte = bytes.rbegin(); index > 0; ++byte, index >>= 8U)
+    *byte = static_cast<char>(index);
+  return bytes;
+}
+
 } // namespace praetor::storage

@@ -113,6 +113,11 @@ catalog_table::owner_of(const model::service& instance) const {
   return owner && owner->kind.empty() ? owner : nullptr;
 }
 
+std::vector<catalog_table::service_ptr>
+catalog_table::sidecars_of(const model::service& instance) const {
+  return by_destination_.values(joined({fold(instance.node), instance.id}));
+}
+
 catalog_table::node_ptr
 catalog_table::node_by_id_prefix(std::string_view prefix) const {
   auto digits =

@@ -74,6 +74,8 @@ public:
   model::check_list failing_checks() const;
   /// The instance of which this one is a sidecar, or null.
   service_ptr owner_of(const model::service& instance) const;
+  /// The proxies that name the instance as their destination.
+  std::vector<service_ptr> sidecars_of(const model::service& instance) const;
 
   // -- counters ---------------------------------------------------------------
   /// The estimated memory, for the storage quota.
@@ -274,5 +276,8 @@ std::string joined(std::initializer_list<std::string_view> parts);
 
 /// The escaped parts with a zero byte between them: the key of one record.
 std::string record_key(std::initializer_list<std::string_view> parts);
+
+/// Eight bytes that sort like the index.
+std::string index_key(modify_index index);
 
 } // namespace praetor::storage

@@ -1,16 +1,8 @@
 #include "storage/state/catalog/instance_census.hpp"
 
+#include "storage/state/catalog/catalog_table.hpp"
+
 namespace praetor::storage {
-namespace {
-
-std::string sortable_create_index(modify_index index) {
-  std::string bytes(sizeof index, '\0');
-  for (auto byte = bytes.rbegin(); index > 0; ++byte, index >>= 8U)
-    *byte = static_cast<char>(index);
-  return bytes;
-}
-
-} // namespace
 
 std::optional<modify_index>
 instance_census::service_counts::first_created() const {
@@ -34,8 +26,7 @@ void instance_census::update(const model::service& instance,
     nodes_.update(model::fold(instance.node), change);
     counts.kinds.update(instance.kind, change);
     if (instance.kind.empty())
-      counts.create_indexes.update(sortable_create_index(instance.created),
-                                   change);
+      counts.create_indexes.update(index_key(instance.created), change);
     for (const auto& tag : instance.tags)
       counts.tags.update(tag, change);
     for (const auto& check : checks)

@@ -1,6 +1,9 @@
 #include "storage/state/catalog/instance_lists.hpp"
 
+#include "storage/state/discovery/entries.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/history/deltas.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <algorithm>
@@ -55,8 +58,9 @@ model::entry_list list_instances(const state& from,
                                   : catalog.instances(source.service);
   model::entry_list entries;
   entries.reserve(instances.size());
+  entry_reader reader(from, source.peer);
   for (const auto& instance : instances)
-    entries.push_back(catalog.entry_of(instance));
+    entries.push_back(reader.read(instance));
   return entries;
 }
 
@@ -68,6 +72,7 @@ changed_nodes(const state& from, const instance_source& source,
   if (size < refreshed_instances_min ||
       !has_delta(from, {.delta_after = since}) ||
       from.journal.recent().is_far_behind(since) ||
+      mesh_of(from).entries_changed() > since ||
       (!source.peer.empty() && peerings_of(from).changed > since))
     return std::nullopt;
   const auto& catalog = catalog_of(from, source.peer);
@@ -88,20 +93,32 @@ changed_nodes(const state& from, const instance_source& source,
         ++visited;
         return is_cheap();
       });
+  floors_of(from).each_change_after(since, [&](const auto& instance) {
+    if (is_in_source(instance.get(), source))
+      nodes.insert(model::fold(instance->node));
+    ++visited;
+    return is_cheap();
+  });
   return is_cheap() ? std::optional(std::move(nodes)) : std::nullopt;
 }
 
 void refresh_node(const state& from, const instance_source& source,
-                  const std::string& folded_node, model::entry_list& entries) {
+                  const std::string& folded_node, model::entry_list& entries,
+                  model::zone_census& zones) {
   const auto& catalog = catalog_of(from, source.peer);
   model::entry_list current;
+  entry_reader reader(from, source.peer);
   for (const auto& instance : catalog.services_of_node(folded_node))
     if (is_in_source(instance.get(), source))
-      current.push_back(catalog.entry_of(instance));
+      current.push_back(reader.read(instance));
   auto old = std::ranges::equal_range(entries, folded_node, {},
                                       [](const model::service_entry& entry) {
                                         return model::fold(entry.node->name);
                                       });
+  for (const auto& entry : old)
+    zones.remove(entry);
+  for (const auto& entry : current)
+    zones.add(entry);
   if (old.size() == current.size())
     std::ranges::move(current, old.begin());
   else

@@ -3,6 +3,7 @@
 // Builds the list of a service's instances with their nodes and checks, and
 // updates such a list from the journal at a cost that follows the changes.
 
+#include "protocol/model/discovery/zones.hpp"
 #include "storage/state/store.hpp"
 
 #include <set>
@@ -27,8 +28,9 @@ std::optional<std::set<std::string>>
 changed_nodes(const state& from, const instance_source& source,
               modify_index since, std::size_t size);
 
-/// Replaces the entries of one node with the current ones.
+/// Replaces the entries of one node with the current ones, also in `zones`.
 void refresh_node(const state& from, const instance_source& source,
-                  const std::string& folded_node, model::entry_list& entries);
+                  const std::string& folded_node, model::entry_list& entries,
+                  model::zone_census& zones);
 
 } // namespace praetor::storage

@@ -1,5 +1,7 @@
 #include "storage/state/history/deltas.hpp"
 
+#include "protocol/model/discovery/rules.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/history/read_intact.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -23,6 +25,27 @@ public:
       add_owner(one.old<model::check>());
       add_owner(one.now<model::check>());
     }
+  }
+
+  // MinHealthyPercent and PrioritizeByLocality change no record of the catalog.
+  void look_at_rules(const state& from, modify_index since) {
+    floors_of(from).each_change_after(since, [&](const auto& instance) {
+      add(instance);
+      return true;
+    });
+    bool has_changed = false;
+    auto find_rule = [&](const model::change& change) {
+      if (change.kind == model::change_kind::config_entry)
+        has_changed = has_discovery_rule(change.old<model::config_entry>()) ||
+                      has_discovery_rule(change.now<model::config_entry>());
+      return !has_changed;
+    };
+    if (mesh_of(from).entries_changed() > since)
+      from.journal.each_after(
+          since, {.kinds = {model::change_kind::config_entry}}, find_rule);
+    if (has_changed)
+      for (const auto& instance : now_.instances(service_))
+        add(instance);
   }
 
   bool has(const model::service& one) const {
@@ -83,6 +106,9 @@ model::change_filter instance_filter(const state& from,
 bool has_delta(const state& from, const model::read_query& query) {
   auto after = query.delta_after.value_or(0);
   if (after == 0 || after > newest_index(from) || !from.journal.is_kept())
+    return false;
+  if (query.by_locality || (query.kind != model::query_kind::kv_list &&
+                            after < floors_of(from).loaded_at()))
     return false;
   // Defaults that are merged into proxies change all of them.
   if ((query.merge_central_config || !query.peer.empty()) &&
@@ -148,6 +174,7 @@ void keep_changed_instances(const state& from, const model::read_query& query,
                             touched.look_at(change);
                             return true;
                           });
+  touched.look_at_rules(from, *query.delta_after);
   std::erase_if(std::get<model::entry_list>(answer.records),
                 [&](auto& one) { return !touched.has(*one.service); });
   answer.delta = std::make_shared<const model::list_delta>(touched.delta());

@@ -1,6 +1,7 @@
 #include "storage/state/prepared/query_run.hpp"
 
 #include "storage/state/catalog/distance_sort.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <algorithm>
@@ -14,6 +15,8 @@ constexpr std::size_t own_node_depth_max = 10;
 
 bool is_healthy(const model::service_entry& entry,
                 const model::service_query& wanted) {
+  if (entry.is_held)
+    return true;
   return std::all_of(entry.checks.begin(), entry.checks.end(), [&](auto& one) {
     auto& ignored = wanted.ignore_check_ids;
     if (ignored &&
@@ -91,8 +94,9 @@ model::entry_list matching_instances(const state& from, const std::string& peer,
     if (!fits_service(*instances[i], wanted))
       continue;
     auto entry = catalog.entry_of(instances[i]);
+    entry.is_held = peer.empty() && floors_of(from).holds(*instances[i]);
     if (is_match(wanted, entry) && (!who || may_see(*who, entry)))
-      entries.push_back(std::move(entry));
+      entries.push_back(with_effective_checks(std::move(entry)));
   }
   chance.shuffle(entries);
   if (!node.empty()) {

@@ -1,5 +1,7 @@
 #include "storage/state/views/list_source.hpp"
 
+#include "storage/state/discovery/entries.hpp"
+#include "storage/state/discovery/floors.hpp"
 #include "storage/state/history/deltas.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/peering/table.hpp"
@@ -30,6 +32,7 @@ bool equals(const model::listed_key& a, const model::listed_key& b) {
 
 bool equals(const model::service_entry& a, const model::service_entry& b) {
   return equals(a.node, b.node) && equals(a.service, b.service) &&
+         a.is_held == b.is_held && !a.location == !b.location &&
          std::ranges::equal(a.checks, b.checks,
                             [](auto& x, auto& y) { return equals(x, y); });
 }
@@ -39,7 +42,7 @@ public:
   updater(record_list& list, const state& from, const model::read_query& query,
           list_budget budget)
       : list_(list), from_(from), catalog_(catalog_of(from, query.peer)),
-        query_(query), budget_(budget) {}
+        entries_(from, query.peer), query_(query), budget_(budget) {}
 
   // The journal lacks restores, copies from Consul, virtual IPs and the links
   // of gateways. Its older changes are compressed, and may be on disk.
@@ -75,6 +78,11 @@ public:
       refresh_both<model::check>(change, change_kind::check);
       return spend(visit_cost);
     });
+    if (lists_instances())
+      floors_of(from_).each_change_after(since, [&](const auto& instance) {
+        refresh(*instance);
+        return spend(visit_cost);
+      });
     return outcome_;
   }
 
@@ -121,11 +129,7 @@ private:
     return query_.kind == query_kind::health_connect ||
            query_.kind == query_kind::catalog_connect;
   }
-  bool lists_instances() const {
-    return lists_proxies() || query_.kind == query_kind::health_service ||
-           query_.kind == query_kind::catalog_service ||
-           query_.kind == query_kind::ingress_service;
-  }
+  bool lists_instances() const { return model::lists_instances(query_.kind); }
   // False for the gateways that the list has.
   bool is_member(const model::service& instance) const {
     if (lists_proxies())
@@ -223,7 +227,7 @@ private:
     auto key = record_key({"", fold(node), id});
     auto current = catalog_.service(node, id);
     if (current && is_member(*current))
-      put(key, catalog_.entry_of(current));
+      put(key, entries_.read(current));
     else
       list_.erase(key);
   }
@@ -249,6 +253,7 @@ private:
   record_list& list_;
   const state& from_;
   const catalog_table& catalog_;
+  entry_reader entries_;
   const model::read_query& query_;
   list_budget budget_;
   std::set<std::string> refreshed_nodes_;
@@ -268,9 +273,7 @@ bool is_listable(const model::read_query& query) {
     return query.node_meta.empty() && !query.name.empty();
   if (query.kind == kv_list)
     return query.peer.empty();
-  return query.kind == health_service || query.kind == health_connect ||
-         query.kind == catalog_service || query.kind == catalog_connect ||
-         query.kind == ingress_service || query.kind == catalog_nodes;
+  return lists_instances(query.kind) || query.kind == catalog_nodes;
 }
 
 model::read_query source_query(const model::read_query& query) {

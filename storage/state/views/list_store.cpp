@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/acl/read_scope.hpp"
+#include "protocol/model/discovery/floor.hpp"
 #include "protocol/model/filter/filter.hpp"
 #include "protocol/model/query_descriptor.hpp"
 #include "storage/state/read_cost.hpp"
@@ -37,6 +38,15 @@ bool is_permitted(const model::listed_value& value,
     return false;
   };
   return visible && std::visit(has_records, visible->records);
+}
+
+// The record as the query shows it.
+model::listed_record_ptr shown_form(const model::listed_record_ptr& record,
+                                    const model::read_query& query) {
+  const auto* entry = std::get_if<model::service_entry>(&record->value);
+  if (entry == nullptr || !entry->is_held || !query.passing_only)
+    return record;
+  return make_listed_record(record->key, with_effective_checks(*entry));
 }
 
 struct by_filter {
@@ -144,8 +154,9 @@ list_outcome list_store::select(entry& selection, const stored_list& source,
     const bool is_wanted = after && is_requested(after->value, query);
     const bool is_visible = is_wanted && is_permitted(after->value, request);
     selection.hidden += is_wanted && !is_visible ? 1 : 0;
-    if (is_visible && std::visit(by_filter{*filter}, after->value))
-      next.put(after);
+    auto shown = is_visible ? shown_form(after, query) : nullptr;
+    if (shown && std::visit(by_filter{*filter}, shown->value))
+      next.put(shown);
     else
       next.erase((after ? after : before)->key);
   };

@@ -30,12 +30,31 @@ void transfer(reader& archive, std::shared_ptr<const Record>& record) {
   record = std::move(decoded);
 }
 
+// Both rules are optional at the end of a record.
+void transfer_rules(writer& archive, const model::service_entry& entry) {
+  if (entry.is_held || entry.location)
+    in_order(archive, entry.is_held);
+  if (entry.location)
+    in_order(archive, entry.location->region, entry.location->zone);
+}
+
+void transfer_rules(reader& archive, model::service_entry& entry) {
+  if (!archive.in.at_end())
+    in_order(archive, entry.is_held);
+  if (archive.in.at_end())
+    return;
+  auto location = std::make_shared<model::locality>();
+  in_order(archive, location->region, location->zone);
+  entry.location = std::move(location);
+}
+
 void transfer(auto& archive, model::is_a<model::service_entry> auto& entry) {
-  auto& [node, service, checks] = entry;
+  auto& [node, service, checks, location, is_held, local_priority] = entry;
   transfer(archive, node);
   transfer(archive, service);
   archive.list(checks,
                [](auto& inner, auto& check) { transfer(inner, check); });
+  transfer_rules(archive, entry);
 }
 
 void transfer(auto& archive, model::is_a<model::listed_key> auto& key) {

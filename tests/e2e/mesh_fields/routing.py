@@ -15,6 +15,9 @@ SCENE = {"registration/api-proxy": sidecar("api", 21002)}
 SUBSET = {"service-resolver.Subsets{v1}": {}}
 DEFAULT_SUBSET = {**SUBSET, "service-resolver.DefaultSubset": "v1"}
 WARNING = {"registration/db-proxy.Check": {"TTL": "1h", "Status": "warning"}}
+ZONES = {"registration/far-proxy": sidecar("db", 21003),
+         **{f"registration/{name}-proxy.Locality": {"Region": "r", "Zone": "a"}
+            for name in ("web", "db")}}
 ONE_SPLIT = {f"{SPLIT}.Weight": 100}
 RING = {f"{BALANCER}.Policy": "ring_hash"}
 LEAST_REQUEST = {f"{BALANCER}.Policy": "least_request"}
@@ -125,7 +128,15 @@ RESOLVER_ROWS = [
         Adds(f"{owner}.Service", "api", "port_value:21002.*priority:1"),
         Adds(f"{owner}.ServiceSubset", "v1", "svc/db.{,200}svc/db", SUBSET))),
     Rejected(f"{FAILOVER}.Policy", {"Mode": "sequential"}),
-    Rejected("service-resolver.PrioritizeByLocality", {"Mode": "failover"}),
+    *(row for kind in ("service-resolver", "proxy-defaults") for row in (
+        Adds(f"{kind}.PrioritizeByLocality.Mode", "failover",
+             "port_value:21003.*priority:1", ZONES),
+        Invalid(f"{kind}.PrioritizeByLocality.Mode", "nearest"))),
+    Removes("service-defaults/db.MinHealthyPercent", 50, "UNHEALTHY", {
+        **DEFAULT_SUBSET, **WARNING,
+        "service-resolver.Subsets{v1}.OnlyPassing": True}),
+    Invalid("service-defaults.MinHealthyPercent", 101),
+    Invalid("service-defaults.MinHealthyPercent", -1),
     *(Adds(f"{BALANCER}.Policy", policy, f"lb_policy:{policy.upper()}")
       for policy in ("random", "least_request", "ring_hash", "maglev")),
     Adds(f"{BALANCER}.RingHashConfig.MinimumRingSize", 7,

@@ -111,7 +111,6 @@ ROWS = [
     Adds("service-defaults/db.ExternalSNI", "db.example", "sni:db.example"),
     Warned("service-defaults.ExternalSNI", "a" * 256),
     Rejected("proxy-defaults.FailoverPolicy", {"Mode": "sequential"}),
-    Rejected("proxy-defaults.PrioritizeByLocality", {"Mode": "failover"}),
     *expose_rows(OWN),
     *expose_rows("service-defaults"),
     *expose_rows("proxy-defaults"),

@@ -38,8 +38,6 @@ inline constexpr const char* no_sameness_groups =
     "sameness groups are a consul enterprise feature";
 inline constexpr const char* no_failover_policies =
     "failover policies are a consul enterprise feature";
-inline constexpr const char* no_locality_priority =
-    "prioritizing by locality is a consul enterprise feature";
 
 template <class V, is_a<mesh_gateway_choice> T>
 void describe(V& v, T& x) {

@@ -243,3 +243,18 @@ func TestPreparedQuery(t *testing.T) {
 		&api.CatalogDeregistration{Node: "go-query"}, nil)
 	ok(t, err)
 }
+
+func TestPrioritizeByLocality(t *testing.T) {
+	entries := client(t).ConfigEntries()
+	_, _, err := entries.Set(&api.ServiceResolverConfigEntry{
+		Kind: api.ServiceResolver, Name: "go-zoned",
+		PrioritizeByLocality: &api.ServiceResolverPrioritizeByLocality{
+			Mode: "failover"}}, nil)
+	ok(t, err)
+	entry, _, err := entries.Get(api.ServiceResolver, "go-zoned", nil)
+	ok(t, err)
+	resolver := entry.(*api.ServiceResolverConfigEntry)
+	equal(t, "the mode", resolver.PrioritizeByLocality.Mode, "failover")
+	_, err = entries.Delete(api.ServiceResolver, "go-zoned", nil)
+	ok(t, err)
+}

@@ -1,5 +1,6 @@
 #include "actors/agent/agent.hpp"
 
+#include "tests/support/discovery_commands.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
@@ -533,6 +534,23 @@ TEST_CASE_FIXTURE(agent_fixture, "a service that is critical for too long goes "
   world.pass(2min);
   CHECK_FALSE(catalog().service("n", "web"));
   CHECK(status_of("a") == "absent");
+}
+
+TEST_CASE_FIXTURE(agent_fixture, "a floor pauses automatic deregistration") {
+  raft.put(tests::set_floor(50));
+  auto request = web();
+  request.definition.checks = {ttl_check("a")};
+  request.definition.checks[0].deregister_after = 1min;
+  call(request);
+  call(http::agent::update_check{"a", "passing", ""});
+  world.pass(1s);
+  call(http::agent::update_check{"a", "critical", "down"});
+  world.pass(5min);
+  raft.put(tests::web_on("other", "passing"));
+  world.pass(55s);
+  CHECK(catalog().service("n", "web"));
+  world.pass(30s);
+  CHECK_FALSE(catalog().service("n", "web"));
 }
 
 TEST_CASE_FIXTURE(agent_fixture, "self reports the reloaded node metadata") {

@@ -1,5 +1,7 @@
 #include "actors/leader/session_expirer.hpp"
 
+#include "storage/state/discovery/floors.hpp"
+#include "tests/support/discovery_commands.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
@@ -61,6 +63,17 @@ TEST_CASE_FIXTURE(keeper_fixture, "a session outlives its TTL and ends at "
   CHECK(lives(one));
   world.pass(16ms);
   CHECK_FALSE(lives(one));
+}
+
+TEST_CASE_FIXTURE(keeper_fixture, "a floor forgets a failure in ten minutes") {
+  raft.put(tests::set_floor(50));
+  raft.put(tests::web_on("a", "passing"));
+  raft.put(tests::web_on("b", "passing"));
+  raft.put(tests::web_on("b", "critical"));
+  world.pass(10min);
+  CHECK(floor_of(raft.state(), "web").instances.counted == 2);
+  world.pass(90s);
+  CHECK(floor_of(raft.state(), "web").instances.counted == 1);
 }
 
 TEST_CASE_FIXTURE(keeper_fixture, "a session without a TTL has no end") {

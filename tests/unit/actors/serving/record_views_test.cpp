@@ -11,6 +11,7 @@
 #include "protocol/model/acl/acl_rules.hpp"
 #include "storage/state/views/record_patch.hpp"
 #include "tests/support/actor_world.hpp"
+#include "tests/support/discovery_commands.hpp"
 #include "tests/support/random_commands.hpp"
 
 #include <doctest/doctest.h>
@@ -101,10 +102,19 @@ struct fixture {
     using namespace http::xds;
     auto endpoints = *read_instances(body, false, false);
     view.endpoints.update(view.records);
-    REQUIRE(encoded_assignment("web", view.endpoints.encoded()).bytes() ==
-            load_assignment("web", {&endpoints}).bytes());
+    const model::locality caller{"r", "1"};
+    REQUIRE(
+        encoded_assignment("web", view.endpoints.encoded().priorities(caller))
+            .bytes() ==
+        load_assignment("web", zone_priorities({&endpoints}, caller).lists())
+            .bytes());
     auto entries = view.instances.entries_of(view.records);
     REQUIRE(*http::render(view.action, {1, *entries})->body == body);
+    model::zone_census zones;
+    for (const auto& entry : *entries)
+      zones.add(entry);
+    REQUIRE(view.instances.reach(view.records, {.location = caller}) ==
+            zones.reach(caller));
   }
 };
 
@@ -169,6 +179,19 @@ TEST_CASE("a view equals the whole read after any commands, on any server") {
     for (auto& view : views)
       run.pool.replace(view.records, nullptr);
     CHECK(run.pool.weight() == 0);
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "a view follows floors and zones") {
+  prng random(1);
+  std::array<test_view, 2> views;
+  views[0].action.query = {.kind = health_connect, .name = "web"};
+  views[1].action.query = {
+      .kind = health_service, .name = "web", .passing_only = true};
+  for (int step = 0; step < 600; ++step) {
+    CAPTURE(step);
+    apply(tests::random_discovery_command(random, state.applied));
+    check(views.at(random.below(2)), servers[0]);
   }
 }
 

@@ -3,6 +3,7 @@
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/migration/record.hpp"
+#include "tests/support/discovery_commands.hpp"
 
 #include <doctest/doctest.h>
 
@@ -64,6 +65,8 @@ TEST_CASE_FIXTURE(entrance, "no origin passes a closed feature gate") {
   expect_gate(feature_id::enrollment, model::enrollment_command{});
   expect_gate(feature_id::client_limits, model::client_limit_set{});
   expect_gate(feature_id::local_logins, model::login_home_set{});
+  expect_gate(feature_id::discovery_rules, model::floor_expire{});
+  expect_gate(feature_id::discovery_rules, tests::set_floor(1));
   expect_gate(feature_id::current_api, model::migration_command{});
 }
 

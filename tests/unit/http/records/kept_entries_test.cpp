@@ -170,8 +170,8 @@ TEST_CASE("names that are unknown anywhere in an entry are told once") {
                     "\"Routes[0].Destination.RequestHeaders.Bar\"\n" + key +
                     "\"Foo\"\n\n");
   CHECK(shown(R"({"Kind":"service-resolver","Name":"w",
-      "PrioritizeByLocality":{"Mode":"failover"}})")
-            .find("prioritizing by locality is a consul enterprise feature") !=
+      "Redirect":{"SamenessGroup":"g"}})")
+            .find("sameness groups are a consul enterprise feature") !=
         std::string::npos);
 }
 

@@ -180,6 +180,7 @@ struct flatten {
     }
   }
   void operator()(const intention_matches&) {}
+  void operator()(const floor_status&) {}
   void operator()(const federation_state_list&) {}
   void operator()(const result<compiled_chain>&) {}
   void operator()(const mesh_authority_ptr&) {}

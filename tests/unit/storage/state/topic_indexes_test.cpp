@@ -161,6 +161,8 @@ row row_of(query_kind kind) {
     return {"Ii"};
   case discovery_chain:
     return {"Ee"};
+  case health_floor:
+    return {"SHEe"};
   case intention_upstreams:
     return {"EeIi"};
   }

@@ -36,8 +36,9 @@ TEST_CASE("a list that is refreshed from the journal equals a new one") {
         entries = expected;
         continue;
       }
+      model::zone_census zones;
       for (const auto& node : *nodes)
-        refresh_node(state, source, node, entries);
+        refresh_node(state, source, node, entries, zones);
       ++refreshes;
       REQUIRE(std::ranges::equal(entries, expected, has_same_status));
     }

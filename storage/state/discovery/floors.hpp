@@ -1,0 +1,102 @@
+#pragma once
+
+// Decides which failing instances MinHealthyPercent keeps in answers. The table
+// changes with the command that changes a check, so no reader ever sees a
+// service below its floor. Snapshots store only `failing_since`; the rest
+// follows from it, the catalog and the config entries.
+
+#include "protocol/model/discovery/floor.hpp"
+#include "storage/state/store.hpp"
+
+#include <functional>
+#include <set>
+
+namespace praetor::storage {
+
+class floor_table {
+public:
+  using service_ptr = catalog_table::service_ptr;
+
+  bool empty() const { return percents_.empty(); }
+  /// Whether the instance's service, or a sidecar's destination, has a floor.
+  bool covers(const model::service& instance) const;
+  bool holds(const model::service& instance) const;
+  model::floor_status status_of(std::string_view service) const;
+  /// The folded names of the services whose floor holds instances.
+  std::set<std::string> holding_services() const;
+  /// The instances that `model::floor_expire` would stop counting.
+  std::vector<service_ptr> overdue(modify_index upto) const;
+
+  /// Visits the instances that were held or released after `since`, until the
+  /// visitor returns false. Changes up to `loaded_at` are unknown.
+  void
+  each_change_after(modify_index since,
+                    const std::function<bool(const service_ptr&)>& visit) const;
+  modify_index loaded_at() const { return loaded_at_; }
+
+  // -- changes, which `settle` must follow ------------------------------------
+  void set_percent(const catalog_table& catalog, const std::string& service,
+                   int percent, modify_index at);
+  /// Reads an instance from the catalog again. It need not exist any more.
+  void review(const catalog_table& catalog, const model::service& instance,
+              modify_index at);
+  void expire(const model::floor_expire& command, modify_index at);
+  void settle(modify_index at);
+
+  // -- for snapshots ----------------------------------------------------------
+  const radix_tree<modify_index>& failing_since() const {
+    return failing_since_;
+  }
+  /// Builds the table of a decoded state; null if no service has a floor.
+  static std::shared_ptr<const floor_table>
+  load(const state& from, const radix_tree<modify_index>& failing_since);
+
+private:
+  /// Of the failing instances, the earlier standings are held first.
+  enum class standing : std::uint8_t {
+    passing,
+    warning,
+    critical,
+    host_down,
+    uncounted,
+  };
+  struct member {
+    service_ptr instance;
+    standing health = standing::uncounted;
+    bool is_held = false;
+    modify_index changed = 0; // its place in `changes_`
+  };
+  /// The instances of a service, or its sidecars. Values are keys of members.
+  struct pool {
+    std::uint64_t passing = 0;
+    radix_tree<std::string> held;    // the first to be released comes first
+    radix_tree<std::string> waiting; // the first to be held comes first
+
+    model::floor_counts counts() const {
+      return {passing + held.size() + waiting.size(), passing, held.size()};
+    }
+  };
+
+  static standing standing_of(const catalog_table& catalog,
+                              const service_ptr& instance);
+  std::string rank_of(const std::string& key) const;
+  void count(const std::string& key, standing health, modify_index since);
+  void uncount(const std::string& key, modify_index at);
+  void set_held(pool& group, const std::string& key, bool is_held,
+                modify_index at);
+  void note_change(const std::string& key, modify_index at);
+
+  radix_tree<int> percents_;               // by folded service name
+  radix_tree<member> members_;             // by folded node and ID
+  radix_tree<modify_index> failing_since_; // of the counted members that fail
+  radix_tree<pool> pools_;                 // by kind and folded service name
+  radix_tree<std::string> changes_;        // by index, and key of the member
+  std::set<std::string> unsettled_;        // keys of pools
+  modify_index loaded_at_ = 0;
+};
+
+/// An empty table instead of null.
+const floor_table& floors_of(const state& from);
+model::floor_status floor_of(const state& from, const std::string& service);
+
+} // namespace praetor::storage

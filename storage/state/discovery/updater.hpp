@@ -1,0 +1,31 @@
+#pragma once
+
+// Updates the floors after a command, and advances the indexes of the services
+// whose answers have changed with a floor or with PrioritizeByLocality.
+
+#include "storage/state/store.hpp"
+
+namespace praetor::storage {
+
+class discovery_updater {
+public:
+  explicit discovery_updater(const state& before);
+  void update(state& after, modify_index at, model::change_set& changes) const;
+
+private:
+  // Both are empty while no service has a floor.
+  radix_tree<catalog_table::service_ptr> services_;
+  radix_tree<catalog_table::check_ptr> checks_;
+  std::shared_ptr<const mesh_table> mesh_;
+  bool has_floors_;
+  modify_index restored_;
+};
+
+void expire_floors(state& on, modify_index at,
+                   const model::floor_expire& command,
+                   model::change_set& changes);
+
+/// Whether the state needs the feature `discovery-rules`.
+bool has_discovery_rules(const state& from);
+
+} // namespace praetor::storage
