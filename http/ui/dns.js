@@ -2,6 +2,7 @@
 // supply the reasons.
 
 import { explain, get, place, poll } from './api.js';
+import { zone_of } from './discovery.js';
 import { command, notice, shown, status } from './parts.js';
 
 const POLL_MS = 5_000; // changes of the DNS token have no index to wait for
@@ -33,6 +34,10 @@ const token_fault = dns => (dns.TokenProblem || dns.MissingPermission)
   && `DNS uses the ${dns.Token} token, which ${
     dns.TokenProblem || `lacks ${dns.MissingPermission}`}`;
 
+// `dns.Locality` is the agent's, and is set only for lookups that it can affect.
+const is_too_far = (dns, instance) => dns.Locality && instance.Locality && dns.Records.length > 0
+  && zone_of(dns) !== zone_of(instance);
+
 // Returns { yes, why }, where `yes` is null if unknown. `expected` is the same
 // by checks and tags; it tells apart instances that share an address and port.
 export function dns_verdict(dns, instance, expected) {
@@ -41,6 +46,10 @@ export function dns_verdict(dns, instance, expected) {
   if (dns.error) return { yes: null, why: `this page cannot test DNS: ${dns.error}` };
   if (!dns.Enabled) return { yes: false, why: 'DNS is disabled on this agent' };
   if (has_record(dns, instance)) return expected;
+  if (is_too_far(dns, instance))
+    return { yes: false, why: `its zone is ${zone_of(instance)}, and PrioritizeByLocality finds `
+      + 'enough healthy instances nearer to this agent'
+      + (token_fault(dns) ? `; also, ${token_fault(dns)}` : '') };
   return { yes: false, why: (dns.Code !== 'SERVFAIL' && token_fault(dns))
     || `it is not in the DNS response (${dns.Code})` };
 }

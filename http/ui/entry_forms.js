@@ -9,16 +9,18 @@ import { button, field, row } from './parts.js';
 // { map: fields, key: label }. `list` can also be a function of the element.
 const PROTOCOLS = ['tcp', 'http', 'http2', 'grpc'];
 const GATEWAY = ['MeshGateway.Mode', 'Mesh gateway', ['none', 'local', 'remote']];
+const LOCALITY = ['PrioritizeByLocality.Mode', 'Prefer the caller’s zone', ['failover', 'none']];
 const NAME = ['Name', 'Name'];
 
 export const FORMS = {
   'service-defaults': [NAME, ['Protocol', 'Protocol', PROTOCOLS], GATEWAY,
     ['LocalRequestTimeoutMs', 'Request timeout, ms', 'number'],
-    ['MaxInboundConnections', 'Max inbound connections', 'number']],
+    ['MaxInboundConnections', 'Max inbound connections', 'number'],
+    ['MinHealthyPercent', 'Minimum healthy percent', 'number']],
   'proxy-defaults': [NAME, ['Config.protocol', 'Protocol', PROTOCOLS], GATEWAY,
-    ['AccessLogs.Enabled', 'Access logs', 'flag']],
+    ['AccessLogs.Enabled', 'Access logs', 'flag'], LOCALITY],
   'service-resolver': [NAME, ['DefaultSubset', 'Default subset'],
-    ['ConnectTimeout', 'Connect timeout'],
+    ['ConnectTimeout', 'Connect timeout'], LOCALITY,
     ['LoadBalancer.Policy', 'Load balancing',
       ['round_robin', 'least_request', 'random', 'ring_hash', 'maglev']],
     ['Failover.*.Datacenters', 'Failover to datacenters', 'words'],

@@ -62,15 +62,18 @@ const has_dns_name = name => /^[^.]{1,63}$/.test(name);
 // Returns { yes, why } for DNS, for ?passing, and for `tolerant` queries, which
 // leave out only what is critical. `only_passing` is the agent's setting
 // dns_config.only_passing, if that may be read.
-export function returned_by({ Service, Checks }, only_passing) {
+export function returned_by({ Service, Checks, HeldByFloor }, only_passing) {
   const failing = Checks.filter(check => check.Status !== 'passing');
   const critical = failing.filter(check => check.Status === 'critical');
   const dns = only_passing ? failing : critical;
-  const passing = { yes: !failing.length,
-                    why: failing.map(reason).join('; ') || 'all its checks are passing' };
+  const reasons = failing.map(reason).join('; ');
+  const held = HeldByFloor && reasons
+    && { yes: true, why: `MinHealthyPercent holds it, although ${reasons}` };
+  const passing = held || { yes: !failing.length, why: reasons || 'all its checks are passing' };
   const tolerated = failing.length
     ? 'no check is critical, and warnings do not exclude an instance' : passing.why;
-  const without = list => ({ yes: !list.length, why: list.map(reason).join('; ') || tolerated });
+  const without = list =>
+    held || { yes: !list.length, why: list.map(reason).join('; ') || tolerated };
   return { passing, tolerant: without(critical), dns: has_dns_name(Service.Service)
     ? without(dns) : { yes: false, why: 'its name is not a single DNS label' } };
 }

@@ -2,6 +2,7 @@
 
 import { h } from './view.js';
 import { check_list } from './checks.js';
+import { is_held, zone_of } from './discovery.js';
 import { dns_verdict, yes_or_no } from './dns.js';
 import { failure_reason, instance_id, returned_by, STATES } from './health.js';
 import { order_buttons } from './orders.js';
@@ -26,7 +27,8 @@ function details(view, instance) {
   const { Service, Node, Checks, sidecars } = instance;
   const returned = returned_by(instance, view.dns?.OnlyPassing);
   const { Passing = 1, Warning = 1 } = Service.Weights || {};
-  const weight = { warning: Warning, critical: 0 }[worst(Checks)] ?? Passing;
+  const weight = instance.HeldByFloor ? Passing
+    : { warning: Warning, critical: 0 }[worst(Checks)] ?? Passing;
   return h('div', { class: 'sides' },
     h('div', null,
       facts(['ID', copyable(Service.ID, 'the instance ID')], ['Node', link_to('nodes', Node.Node)],
@@ -34,7 +36,7 @@ function details(view, instance) {
         ['Weights', `${Passing} passing, ${Warning} warning; now ${weight}`],
         sidecars.length && ['Sidecar', sidecars.map(proxy =>
           [link_to('services', proxy.Service.Service), ' '])],
-        ['Meta', pairs(Service.Meta)]),
+        ['Zone', instance.Locality && shown(zone_of(instance))], ['Meta', pairs(Service.Meta)]),
       chips(Service.Tags),
       answer('Returned by DNS', dns_verdict(view.dns, instance, returned.dns)),
       answer('Returned by ?passing', returned.passing),
@@ -42,10 +44,11 @@ function details(view, instance) {
     check_list(instance.all_checks, view.witness));
 }
 
-function cause({ all_checks }) {
+function cause(instance) {
   const check = ['critical', 'warning'].map(state =>
-    all_checks.find(({ Status }) => Status === state)).find(Boolean);
-  return check && h('small', { class: 'cause' }, shown(failure_reason(check)));
+    instance.all_checks.find(({ Status }) => Status === state)).find(Boolean);
+  return check && h('small', { class: 'cause' },
+    is_held(instance) && 'Held by the floor, although ', shown(failure_reason(check)));
 }
 
 // A single row starts expanded.

@@ -3,6 +3,7 @@
 
 import { h } from './view.js';
 import { explain, get, path_of, place } from './api.js';
+import { floor_notice, zone_of } from './discovery.js';
 import { dns_notice, dns_verdict, follow_dns, yes_or_no } from './dns.js';
 import { by, count } from './format.js';
 import { instance_id, returned_by } from './health.js';
@@ -176,6 +177,7 @@ function result(view) {
        + 'and DNS uses the agent’s.');
   return [
     dns.error ? notice('care', 'DNS was not tested', dns.error) : dns_notice(dns),
+    floor_notice(instances),
     facts(['Kind', is_query ? 'prepared query' : 'service'],
       ['Service', wanted.Peer ? shown(wanted.Service) : link_to('services', wanted.Service)],
       ['Peer', wanted.Peer ? link_to('peers', wanted.Peer) : null],
@@ -184,6 +186,7 @@ function result(view) {
       dns.Code && ['DNS response', !dns.Enabled ? 'DNS is disabled on this agent'
         : `${dns.Code}, ${count(dns.Records.length, 'SRV record')}`],
       ['Order of addresses', dns.WeightedOrder && 'in proportion to the weights'],
+      instances.some(zone_of) && ['Preferred zone', shown(zone_of(dns) || 'none')],
       ['DNS token', dns.Token && `the ${dns.Token} token`],
       ['Answered by',
         answer.Failovers ? `${answer.PeerName || answer.Datacenter}, after a failover` : null]),

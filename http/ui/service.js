@@ -3,6 +3,7 @@
 import { h } from './view.js';
 import { is_partial, path_of } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
+import { floor_notice } from './discovery.js';
 import { dns_notice, follow_dns } from './dns.js';
 import { filter_bar, passes } from './filters.js';
 import { by, count } from './format.js';
@@ -53,7 +54,7 @@ function instance_section(view) {
       health_bar(summarize(view.data)),
       link(url('lookup', '', { ask: view.name }), 'Troubleshoot a lookup'),
       view.dns?.Name && copyable(view.dns.Name.replace(/\.$/, ''), 'the DNS name')),
-    dns_notice(view.dns),
+    dns_notice(view.dns), floor_notice(view.data),
     filter_bar(view, 'Filter by instance, node or address', view.data.flatMap(tags_of)),
     some.length ? instance_table(view, some)
       : notice('quiet', 'No instance matches', 'Clear the filters to see all.'),
