@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/symptoms.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
@@ -58,6 +59,7 @@ void retire_or_pause(agent_ptr self, const std::string& id,
         "agent: automatic deregistration is paused because {}: service={}",
         reason, id);
   } else if (is_still_overdue(self->state, id)) {
+    symptoms::note_expired_instance(id);
     retire(self, id);
     on_change(self);
   }

@@ -13,6 +13,7 @@
 #include "actors/writes/submit.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/pki/agent_certificates.hpp"
+#include "protocol/base/error_hints.hpp"
 #include "protocol/model/enrollment/identity_refresh.hpp"
 
 #include <set>
@@ -28,6 +29,14 @@ constexpr job_kind identity_job{
         "'praetor cluster status' lists it. If the servers have lost their "
         "data, restore a backup. If they were moved or restored, "
         "repeat 'praetor cluster join' with a new token."};
+
+constexpr job_kind revoked_job{
+    .name = "revoked",
+    .problem = "The servers reject the enrollment",
+    .advice = "Stop this agent, or enroll the host again. For a join token, "
+              "run on a server: praetor cluster token create -role=ROLE",
+    .level = health::severity::error,
+    .grace = {}};
 
 struct identity_keeper_state : identity_keeper_parts {
   identity_keeper_state() = default;
@@ -112,6 +121,8 @@ void fail_refresh(identity_keeper_ptr self, const error& cause) {
               state.attempt.server, cause.text,
               cause.code == errc::denied ? "" : identity_job.advice);
   state.shared->jobs.fail(identity_job, state.core.problem());
+  if (is_host_revoked(cause.text))
+    state.shared->jobs.fail(revoked_job, cause.text);
 }
 
 void take_certificate(identity_keeper_state& state,
@@ -148,8 +159,10 @@ void finish_refresh(identity_keeper_ptr self, bool is_outdated) {
   auto& state = self->state;
   rejoin_servers(self);
   pause_refresh(self, state.core.finish(is_outdated));
-  if (state.core.problem().empty())
+  if (state.core.problem().empty()) {
     state.shared->jobs.succeed(identity_job);
+    state.shared->jobs.forget(revoked_job);
+  }
 }
 
 void install_gossip_keys(identity_keeper_ptr self, std::size_t pool,

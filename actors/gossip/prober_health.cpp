@@ -1,13 +1,17 @@
 #include "actors/gossip/prober_health.hpp"
 
+#include "actors/base/symptoms.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/health/agent_report.hpp"
+#include "protocol/health/links.hpp"
 
 namespace praetor::actors {
 namespace {
 
 constexpr span health_report_timeout = std::chrono::seconds(10);
+// A small report follows a large one that has failed.
+constexpr span large_report_timeout = std::chrono::seconds(3);
 constexpr std::size_t pending_reports_max = 256;
 constexpr std::uint64_t blocked_udp_probes = 3;
 
@@ -47,7 +51,9 @@ send_health_report(gossip_prober_ptr self, const gossip_datagram& report) {
   auto ticket = state.next_key_ticket++;
   state.sent_reports.emplace(ticket, promise);
   state.port->exchange({ticket, report.from, state.seal.seal(report.bytes),
-                        health_report_timeout});
+                        report.bytes.size() < health::padded_report_bytes
+                            ? health_report_timeout
+                            : large_report_timeout});
   return promise;
 }
 
@@ -87,6 +93,12 @@ bool receive_health_report(gossip_prober_ptr self, const gossip_call& call,
 }
 
 void report_pool_health(gossip_prober_state& state) {
+  if (auto probe = state.core->take_probe_result();
+      probe && state.pool == lan_pool &&
+      probe->round_trip.value_or(span::max()) > health::slow_round_trip)
+    symptoms::note_link(probe->target, probe->round_trip
+                                           ? health::link_fault::slow
+                                           : health::link_fault::lost);
   const auto& now = state.core->counted();
   auto before = std::exchange(state.judged, now);
   if (now.tcp_only_streak < before.tcp_only_streak)

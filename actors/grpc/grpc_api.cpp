@@ -2,6 +2,8 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/grpc/ready_servers.hpp"
+#include "actors/net/dns_outcome.hpp"
+#include "actors/runtime/cached_time.hpp"
 #include "protocol/base/ascii.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 
@@ -33,13 +35,19 @@ void finish_grpc_call(const grpc_key& key, http::grpc::call_result result,
 // Runs on the responder's loop, which drops an invalid query without a reply.
 class grpc_dns_port final : public dns_reply_port {
 public:
-  grpc_dns_port(grpc_key key, bool has_token)
-      : key_(std::move(key)), has_token_(has_token) {}
+  grpc_dns_port(grpc_key key, bool has_token, const ip_address& client,
+                instant received)
+      : key_(std::move(key)), client_(client), received_(received),
+        has_token_(has_token) {}
   grpc_dns_port(const grpc_dns_port&) = delete;
   grpc_dns_port& operator=(const grpc_dns_port&) = delete;
   ~grpc_dns_port() override { finish({}); }
 
-  void send(std::string bytes) override { finish(bytes); }
+  void send(std::string bytes) override {
+    // Timing the query across loops would take a clock read.
+    io::count_dns_response(bytes, client_, received_, received_);
+    finish(bytes);
+  }
 
 private:
   void finish(std::string_view packet) {
@@ -48,6 +56,8 @@ private:
   }
 
   grpc_key key_;
+  ip_address client_;
+  instant received_;
   bool has_token_;
   bool is_finished_ = false;
 };
@@ -59,10 +69,13 @@ void resolve_grpc_query(grpc_api_ptr self, const grpc_key& key,
   question.packet = std::make_shared<const std::string>(call.request.dns_query);
   question.via =
       call.request.is_dns_over_tcp ? dns::transport::tcp : dns::transport::udp;
-  question.from = std::make_shared<grpc_dns_port>(key, has_token);
   question.token = call.request.token;
   question.client = client_at(call.address);
   question.source = parse_ip_address(call.address);
+  const auto* usage = self->state.parts->services->usage;
+  question.from = std::make_shared<grpc_dns_port>(
+      key, has_token, question.source.value_or(ip_address()),
+      usage ? io::cached_time(usage->loop()) : instant());
   caf::anon_send(self->state.parts->dns, at::received::value,
                  std::move(question));
 }
@@ -220,6 +233,11 @@ void start_grpc_call(grpc_api_ptr self, const grpc_call& received) {
     translated = http::grpc::call_result{http::grpc_code::unavailable,
                                          "No path to datacenter"};
   if (auto* rejection = std::get_if<http::grpc::call_result>(&translated)) {
+    symptoms::count(symptoms::channel::grpc,
+                    rejection->code == http::grpc_code::ok
+                        ? symptoms::outcome::ok
+                        : symptoms::outcome::rejected,
+                    rejection->content, received.address);
     finish_grpc_call(key, std::move(*rejection));
     return;
   }

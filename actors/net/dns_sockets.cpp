@@ -1,6 +1,9 @@
 #include "actors/net/dns_sockets.hpp"
 
+#include "actors/base/symptoms.hpp"
 #include "actors/net/charged_socket.hpp"
+#include "actors/net/dns_outcome.hpp"
+#include "actors/runtime/cached_time.hpp"
 #include "actors/runtime/caf/tell.hpp"
 #include "actors/runtime/turn.hpp"
 #include "actors/runtime/write_batch.hpp"
@@ -229,13 +232,17 @@ public:
 
 private:
   struct port final : dns_reply_port {
-    port(reply_batch& replies, const endpoint& from, msghdr& with)
-        : replies(replies), back{from, with.msg_namelen, {}} {
+    port(loop& on, reply_batch& replies, const endpoint& from, msghdr& with)
+        : on(on), replies(replies), back{from, with.msg_namelen, {}} {
       back.asked.read(with);
     }
     void send(std::string bytes) override {
+      count_dns_response(bytes, dns_source_of(back.to), received,
+                         cached_time(on));
       replies.add(back, std::move(bytes));
     }
+    loop& on;
+    instant received = cached_time(on);
     reply_batch& replies;
     return_path back;
   };
@@ -287,8 +294,9 @@ private:
         {std::make_shared<const std::string>(
              static_cast<const char*>(slots_[at].bytes.iov_base), size),
          dns::transport::udp,
-         std::make_shared<port>(replies_, slots_[at].from, head), nullptr, "",
-         dns_client_at(slots_[at].from), dns_source_of(slots_[at].from)});
+         std::make_shared<port>(loop_, replies_, slots_[at].from, head),
+         nullptr, "", dns_client_at(slots_[at].from),
+         dns_source_of(slots_[at].from)});
   }
 
   loop& loop_;
@@ -308,7 +316,7 @@ public:
   tcp_client(loop& on, int socket, dns_responder_actor responder,
              client_id client, quota_lease lease)
       : charged_socket(turns_of(on).clients, socket, stream_read_bytes),
-        answerer_(std::move(responder)), timer_(new uv_timer_t),
+        loop_(on), answerer_(std::move(responder)), timer_(new uv_timer_t),
         client_(client), lease_(std::move(lease)) {
     uv_timer_init(on.raw(), timer_);
     timer_->data = this;
@@ -340,17 +348,22 @@ public:
 
 private:
   struct port final : dns_reply_port {
-    explicit port(std::weak_ptr<tcp_client> to) : to(std::move(to)) {}
+    explicit port(const tcp_client& client)
+        : to(client.self_), on(client.loop_), source(client.source_) {}
     // Also after a query that gets no response.
     ~port() override {
       if (auto alive = to.lock())
         alive->on_query_done();
     }
     void send(std::string bytes) override {
+      count_dns_response(bytes, source, received, cached_time(on));
       if (auto alive = to.lock())
         alive->answer(bytes);
     }
     std::weak_ptr<tcp_client> to;
+    loop& on;
+    ip_address source;
+    instant received = cached_time(on);
   };
 
   void wait_again() {
@@ -406,7 +419,7 @@ private:
       ++open_queries_;
       answerer_.ask({std::make_shared<const std::string>(
                          pending_, at + frame_head, length),
-                     dns::transport::tcp, std::make_shared<port>(self_),
+                     dns::transport::tcp, std::make_shared<port>(*this),
                      nullptr, "", client_, source_});
       at += frame_head + length;
     }
@@ -424,6 +437,7 @@ private:
     self_ = nullptr;
   }
 
+  loop& loop_;
   answerer answerer_;
   uv_timer_t* timer_;
   client_id client_;
@@ -452,6 +466,9 @@ void serve_dns_tcp(loop& on, int socket, dns_responder_actor responder) {
   auto client = dns_client_at(peer);
   auto lease = connections.acquire(client);
   if (!lease) {
+    symptoms::count(symptoms::channel::dns, symptoms::outcome::rejected,
+                    "too many DNS connections",
+                    format_address(dns_source_of(peer)));
     ::close(socket);
     return;
   }

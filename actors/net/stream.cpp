@@ -1,6 +1,7 @@
 // The socket of an HTTP session. With TLS, a `tls_pipe` stands between the two.
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/symptoms.hpp"
 #include "actors/net/byte_stream.hpp"
 #include "actors/net/charged_socket.hpp"
 #include "actors/net/read_buffer.hpp"
@@ -126,6 +127,8 @@ private:
       tell_received(std::move(text));
     auto& why = secure_->failure();
     if (!why.empty() && !was_open) {
+      symptoms::count(symptoms::channel::http, symptoms::outcome::rejected,
+                      "the TLS handshake failed: " + why, peer_);
       log::info("agent.http: TLS handshake failed: from={} error={}", peer_,
                 why);
       return shut_down();

@@ -114,6 +114,8 @@ void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
            (!found->second.proof.empty() || may_warn(self)))
     log::warn("agent.envoy: failed to configure proxy: proxy={} error=\"{}\"",
               found->second.client, why);
+  if (!is_routine && state.stream)
+    count_ended_stream(code, why, state.stream->peer_address());
   forget(self, call, found->second);
   report_ended_stream(state.parts->jobs, *state.parts->board, found->second,
                       code, why);

@@ -1,6 +1,7 @@
 #include "actors/proxies/stream.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/symptoms.hpp"
 #include "http/xds/endpoint_update.hpp"
 #include "http/xds/sharing.hpp"
 #include "protocol/base/errors.hpp"
@@ -149,6 +150,16 @@ http::grpc_code refusal_code(const http::xds::answer& refusal) {
   return is_token_not_found(refusal.body())
              ? http::grpc_code::unauthenticated
              : http::grpc_code::permission_denied;
+}
+
+void count_ended_stream(http::grpc_code code, const std::string& cause,
+                        const std::string& client) {
+  using enum symptoms::outcome;
+  symptoms::count(symptoms::channel::grpc,
+                  code == http::grpc_code::ok            ? ok
+                  : code == http::grpc_code::unavailable ? failed
+                                                         : rejected,
+                  cause, client);
 }
 
 } // namespace praetor::actors

@@ -72,4 +72,8 @@ void report_ended_stream(job_board* jobs, const proxy_board& board,
                          const proxy_stream& stream, http::grpc_code code,
                          const std::string& cause);
 
+/// Counts the outcome of an xDS stream for `doctor`.
+void count_ended_stream(http::grpc_code code, const std::string& cause,
+                        const std::string& client);
+
 } // namespace praetor::actors

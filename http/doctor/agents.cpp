@@ -13,7 +13,8 @@ problem_groups_in(const boost::json::value& response) {
   for (const auto& item : items_of(member_of(response, "Problems"))) {
     auto level = reported_severity(item);
     groups.push_back({{level, text_of(item, "Check"), text_of(item, "What"),
-                       text_of(item, "Advice"), number_of(item, "Seconds")},
+                       text_of(item, "Advice"), number_of(item, "Seconds"),
+                       text_of(item, "Subject"), text_of(item, "Detail")},
                       strings_of(member_of(item, "Nodes"))});
   }
   return groups;
@@ -60,6 +61,17 @@ void add_agent_reports(const boost::json::value& fleet,
                strings_of(member_of(fleet, "Pending")),
                strings_of(member_of(fleet, "Silent")),
                truth_of(fleet, "FilteredByACLs")};
+  for (const auto& item : items_of(member_of(fleet, "Findings")))
+    facts.failures.push_back({reported_severity(item),
+                              text_of(item, "Check"),
+                              text_of(item, "What"),
+                              text_of(item, "Advice"),
+                              {},
+                              strings_of(member_of(item, "Nodes")),
+                              strings_of(member_of(item, "Services"))});
+  if (member_of(local, "Enrolled").is_bool())
+    facts.setup = truth_of(local, "Enrolled") ? health::host_setup::enrolled
+                                              : health::host_setup::manual;
   facts.node = text_of(local, "Node");
   facts.reported_leader = text_of(local, "ReportedLeader");
   merge_local_problems(local, facts);

@@ -4,12 +4,14 @@
 #include "http/doctor/agents.hpp"
 #include "http/doctor/features.hpp"
 #include "http/doctor/federation.hpp"
+#include "http/doctor/marker.hpp"
 #include "http/doctor/migration.hpp"
 #include "http/doctor/service_failures.hpp"
 #include "http/doctor/upgrade.hpp"
 #include "http/json/format.hpp"
 #include "http/json/members.hpp"
 #include "http/options.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/wall_time.hpp"
@@ -169,6 +171,9 @@ agent_facts server_from(const json::value& told) {
   auto asked = milliseconds(told, "AskedUnixMs");
   auto took = milliseconds(told, "AnsweredUnixMs") - asked;
   out.clock_ms = milliseconds(report, "UnixMs") - (asked + took / 2);
+  constexpr std::uint64_t startup_seconds = 15;
+  out.has_just_started = member_of(report, "UptimeSeconds").is_number() &&
+                         number_of(report, "UptimeSeconds") < startup_seconds;
   out.clock_error = took / 2 + 1;
   add_metrics(member_of(report, "Metrics"), out);
   return out;
@@ -179,6 +184,7 @@ health::member_facts member_facts_from(const json::value& told) {
   using gossip::token_mode;
   auto status = number_of(told, "Status");
   bool is_server = text_of(tags, "role") == "consul";
+  auto host = text_of(told, "Addr");
   auto expect = parse_uint(text_of(tags, "expect"));
   auto mode = gossip::token_mode_of(text_of(tags, gossip::agent_tokens_tag));
   return {text_of(told, "Name"),
@@ -189,7 +195,9 @@ health::member_facts member_facts_from(const json::value& told) {
           is_server &&
               (mode == token_mode::unsupported || mode == token_mode::optional),
           !text_of(tags, gossip::sync_blocked_tag).empty(),
-          expect ? *expect : 0};
+          expect ? *expect : 0,
+          (host.find(':') == host.npos ? host : "[" + host + "]") + ":" +
+              text_of(tags, "port")};
 }
 
 health::backup_facts backups_from(const json::value& told) {
@@ -319,8 +327,40 @@ json::value read_fleet(const api_reader& api, cluster_facts& facts) {
   return nullptr;
 }
 
+void match_servers_to_members(cluster_facts& facts) {
+  for (auto& agent : facts.agents)
+    for (auto& member : facts.members) {
+      if (member.is_server && !agent.silence.empty() &&
+          member.server_address == agent.name)
+        agent.name = member.name;
+      if (agent.has_just_started && member.name == agent.name)
+        member.has_failed = false; // gossip has not noticed its return yet
+    }
+}
+
+// WAN gossip takes up to minutes to notice a failure.
+void add_primary(const api_reader& api, const std::string& name,
+                 cluster_facts& facts) {
+  if (name.empty() ||
+      std::ranges::count(facts.federation.unreachable, name) > 0)
+    return;
+  auto response = api(leader_path + ("?dc=" + encode_query(name)));
+  if (response && response->status < 500 && !response->body.starts_with("\"\""))
+    return;
+  const auto cause = !response ? "it does not respond"
+                     : response->status == 200
+                         ? "it has no leader"
+                         : client::explanation_of(*response);
+  facts.failures.push_back(
+      {health::severity::error, "primary",
+       "The primary datacenter " + printable(name) +
+           " is unavailable: " + cause,
+       "Run doctor there, and check the WAN connection. Until it returns, "
+       "global ACLs and config entries cannot change."});
+}
+
 result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
-  auto leader = api("/v1/status/leader");
+  auto leader = api(leader_path);
   if (!leader)
     return leader.failure();
   // A client agent that finds no server answers with an error.
@@ -328,6 +368,12 @@ result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
   bool has_leader = has_servers && !leader->body.starts_with("\"\"");
   cluster_facts facts;
   facts.has_leader = has_leader;
+  if (!has_servers && leader->status < 500) {
+    facts.rejection = {
+        "", printable(leader->body.substr(0, leader->body.find('\n'))),
+        static_cast<int>(leader->status)};
+    return facts;
+  }
   if (!has_servers && !is_no_leader(leader->body))
     facts.connection_failure = printable(leader->body);
   auto local = read_if_served(api, "agent jobs", "/v1/agent/jobs", facts);
@@ -346,9 +392,12 @@ result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
   for (const auto& one : items_of(members))
     if (number_of(one, "Status") != left_status)
       facts.members.push_back(member_facts_from(one));
+  match_servers_to_members(facts);
   auto fleet = reads_servers ? read_fleet(api, facts) : nullptr;
   if (has_leader && reads_servers)
     add_leader_facts(api, members, facts);
+  if (reads_servers)
+    add_primary(api, text_of(local, "RemotePrimary"), facts);
   add_client(api, facts);
   // Without a leader, the DNS token may seem to have no permissions.
   if (has_leader)

@@ -2,6 +2,7 @@
 
 #include "http/doctor/agents.hpp"
 #include "http/json/members.hpp"
+#include "protocol/model/query.hpp"
 
 namespace praetor::http::doctor {
 
@@ -10,10 +11,11 @@ failure_findings(const boost::json::value& report) {
   using health::severity;
   std::vector<health::finding> findings;
   for (const auto& group : items_of(member_of(report, "Groups"))) {
+    auto services = strings_of(member_of(group, "Services"));
+    std::erase(services, "consul");
     // The finding about failed members already says all there is to say.
     if (text_of(group, "CheckID") == "serfHealth" &&
-        !truth_of(group, "HasCommonAttribute") &&
-        items_of(member_of(group, "Services")).empty())
+        !truth_of(group, "HasCommonAttribute") && services.empty())
       continue;
     std::string advice;
     if (auto since = text_of(group, "Since"); !since.empty())
@@ -23,6 +25,10 @@ failure_findings(const boost::json::value& report) {
     findings.push_back({reported_severity(group), text_of(group, "Topic"),
                         text_of(group, "Summary"),
                         advice + text_of(group, "Cause")});
+    if (text_of(group, "CheckID") == "serfHealth")
+      findings.back().hosts = strings_of(member_of(group, "Nodes"));
+    for (const auto& name : services)
+      findings.back().services.push_back(model::fold(name));
   }
   if (auto drained = text_of(report, "Drained"); !drained.empty())
     findings.push_back(

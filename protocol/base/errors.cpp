@@ -1,5 +1,7 @@
 #include "protocol/base/errors.hpp"
 
+#include "protocol/base/error_hints.hpp"
+
 namespace praetor {
 namespace {
 
@@ -174,6 +176,25 @@ bool is_query_not_found(std::string_view text) {
 
 bool is_truncated_archive(std::string_view text) {
   return text.ends_with("unexpected EOF");
+}
+
+std::string denied_accessor(std::string_view text) {
+  text = without_remote_prefix(text);
+  if (!text.starts_with(error_texts::denied_accessor))
+    return {};
+  text.remove_prefix(error_texts::denied_accessor.size());
+  return std::string(text.substr(0, text.find('\'')));
+}
+
+bool is_host_revoked(std::string_view text) {
+  return text.starts_with("this host was revoked");
+}
+
+bool mentions_tls(std::string_view text) {
+  for (const auto* word : {"tls: ", " TLS", "during the handshake"})
+    if (text.find(word) != std::string_view::npos)
+      return true;
+  return false;
 }
 
 bool is_connection_refused(std::string_view text) {

@@ -22,6 +22,8 @@
 #include <set>
 #include <utility>
 
+#include <utility>
+
 namespace praetor::gossip {
 
 /// The name, address and tags of this member.
@@ -58,6 +60,13 @@ struct counters {
   std::uint64_t refutations = 0;
   std::uint64_t stalls = 0;
   friend bool operator==(const counters&, const counters&) = default;
+};
+
+/// What a finished probe has shown about the direct path to its target.
+struct probe_result {
+  std::string target;
+  std::optional<span> round_trip; // absent: no direct ack has arrived
+  friend bool operator==(const probe_result&, const probe_result&) = default;
 };
 
 class core {
@@ -109,6 +118,10 @@ public:
   /// wait longer.
   int health_score() const { return awareness_; }
   const counters& counted() const { return counters_; }
+  /// Returns the result of the latest probe once.
+  std::optional<probe_result> take_probe_result() {
+    return std::exchange(probe_result_, {});
+  }
   std::size_t queued_broadcasts() const {
     return rumours_.size() + event_rumours_.size();
   }
@@ -282,6 +295,7 @@ private:
   instant next_reconnect_{};
   instant next_reap_{};
   counters counters_;
+  std::optional<probe_result> probe_result_;
   output out_;
 };
 

@@ -157,6 +157,8 @@ void core::fail_probe() {
   if (found == members_.end() || !is_present(found->second))
     return;
   ++counters_.probes_failed;
+  if (!over.refused) // a stopped agent says nothing about the network
+    probe_result_ = probe_result{over.target, {}};
   // Every healthy helper answers, with a nack if the target is silent. Missing
   // answers mean that we are the slow one. A refused connection is an answer,
   // not silence.
@@ -253,6 +255,9 @@ void core::on(const ack& heard, const endpoint&) {
     if (places_.update(probe_->target, *heard.place, round_trip, chance_))
       places_of_.insert_or_assign(probe_->target, *heard.place);
   }
+  probe_result_ = probe_result{probe_->target,
+                               heard.place ? std::optional(now_ - probe_->sent)
+                                           : std::nullopt};
   end_probe(true);
 }
 

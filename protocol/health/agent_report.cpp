@@ -43,25 +43,43 @@ void drop_excess_problems(std::vector<agent_problem>& problems) {
                       "Read /v1/agent/jobs or the log of that agent."});
 }
 
-} // namespace
-
-std::vector<agent_problem> bound_problems(std::vector<agent_problem> problems) {
-  std::ranges::stable_sort(problems, {}, &agent_problem::level);
-  if (problems.size() > report_problems_max)
-    drop_excess_problems(problems);
-  for (auto& problem : problems) {
-    problem.check = bounded_ascii(problem.check, problem_check_bytes_max);
-    problem.what = bounded_ascii(problem.what, problem_text_bytes_max);
-    problem.advice = bounded_ascii(problem.advice, problem_text_bytes_max);
-  }
-  return problems;
+void write_observations(byte_writer& out, const observations& seen) {
+  auto each = [&](const auto& items, auto write) {
+    const auto count = std::min(items.size(), observations_max);
+    out.varint(count);
+    std::for_each_n(items.begin(), count, write);
+  };
+  auto write_name = [&](std::string_view name) {
+    out.bytes(name.substr(0, observed_name_bytes_max));
+  };
+  each(seen.links, [&](const link_sample& sample) {
+    write_name(sample.peer);
+    out.u8(static_cast<std::uint8_t>(sample.fault));
+    out.u8(sample.age_seconds);
+  });
+  each(seen.expired_instances, write_name);
+  each(seen.transfer_terms, [&](std::uint64_t term) { out.varint(term); });
 }
 
-bool is_agent_report(std::string_view stream) {
-  return stream.starts_with(report_prefix) && stream.size() <= report_bytes_max;
+bool read_observations(byte_reader& in, observations& seen) {
+  auto fill = [&](auto& items, auto read) {
+    const auto count = in.varint();
+    while (count <= observations_max && items.size() < count)
+      items.push_back(read());
+    return count <= observations_max;
+  };
+  auto read_name = [&] {
+    return in.bytes().substr(0, observed_name_bytes_max);
+  };
+  auto read_link = [&] {
+    return link_sample{read_name(), link_fault{in.u8()}, in.u8()};
+  };
+  return fill(seen.links, read_link) &&
+         fill(seen.expired_instances, read_name) &&
+         fill(seen.transfer_terms, [&] { return in.varint(); });
 }
 
-std::string encode_report(const agent_report& report) {
+std::string write_report(const agent_report& report) {
   std::string stream(report_prefix);
   byte_writer out(stream);
   out.bytes(report.node);
@@ -74,6 +92,58 @@ std::string encode_report(const agent_report& report) {
     out.bytes(problem.advice);
     out.varint(problem.seconds);
   }
+  for (const auto& problem : report.problems) {
+    out.bytes(problem.subject);
+    out.bytes(problem.detail);
+  }
+  write_observations(out, report.seen);
+  return stream;
+}
+
+// Drops the least important item. Returns false if there is none.
+bool shorten_report(agent_report& report) {
+  constexpr std::size_t links_min = 5; // enough for the paths to the servers
+  auto drop_last = [](auto& items, std::size_t retained) {
+    if (items.size() <= retained)
+      return false;
+    items.pop_back();
+    return true;
+  };
+  return drop_last(report.seen.expired_instances, 0) ||
+         drop_last(report.problems, 1) ||
+         drop_last(report.seen.links, links_min) ||
+         drop_last(report.problems, 0);
+}
+
+} // namespace
+
+std::vector<agent_problem> bound_problems(std::vector<agent_problem> problems) {
+  std::ranges::stable_sort(problems, {}, &agent_problem::level);
+  if (problems.size() > report_problems_max)
+    drop_excess_problems(problems);
+  for (auto& problem : problems) {
+    problem.check = bounded_ascii(problem.check, problem_check_bytes_max);
+    problem.what = bounded_ascii(problem.what, problem_text_bytes_max);
+    problem.advice = bounded_ascii(problem.advice, problem_text_bytes_max);
+    problem.subject = bounded_ascii(problem.subject, observed_name_bytes_max);
+    problem.detail = bounded_ascii(problem.detail, problem_text_bytes_max);
+  }
+  return problems;
+}
+
+bool is_agent_report(std::string_view stream) {
+  return stream.starts_with(report_prefix) && stream.size() <= report_bytes_max;
+}
+
+std::string encode_report(agent_report report, report_size size) {
+  constexpr std::size_t small_report_bytes = 900;
+  const auto limit =
+      size == report_size::small ? small_report_bytes : report_bytes_max;
+  auto stream = write_report(report);
+  while (stream.size() > limit && shorten_report(report))
+    stream = write_report(report);
+  if (size == report_size::padded && stream.size() < padded_report_bytes)
+    stream.resize(padded_report_bytes);
   return stream;
 }
 
@@ -91,6 +161,14 @@ std::optional<agent_report> decode_report(std::string_view stream) {
         {std::min(static_cast<severity>(in.u8()), severity::note), in.bytes(),
          in.bytes(), in.bytes(),
          std::min<std::uint64_t>(in.varint(), UINT32_MAX)});
+  if (!in.at_end()) { // the reports of earlier releases end here
+    for (auto& problem : report.problems) {
+      problem.subject = in.bytes();
+      problem.detail = in.bytes();
+    }
+    if (!read_observations(in, report.seen))
+      return {};
+  }
   if (in.failed())
     return {};
   report.problems = bound_problems(std::move(report.problems));

@@ -32,18 +32,51 @@ struct agent_problem {
   std::string what;
   std::string advice;
   std::uint64_t seconds = 0; // how long it has lasted; 0 if unknown
+  /// The service or the other host that the problem is about, if any.
+  std::string subject = {};
+  /// Figures and clients, which differ between agents with the same problem.
+  std::string detail = {};
 
-  /// Ignores the duration.
+  /// Ignores the duration and the detail.
   bool operator==(const agent_problem& other) const {
     return level == other.level && check == other.check && what == other.what &&
-           advice == other.advice;
+           advice == other.advice && subject == other.subject;
   }
 };
+
+/// Of each list in `observations`, and of each name in it or in a subject.
+inline constexpr std::size_t observations_max = 32;
+inline constexpr std::size_t observed_name_bytes_max = 128;
+
+enum class link_fault : std::uint8_t { lost, slow, size };
+
+struct link_sample {
+  std::string peer;
+  link_fault fault = link_fault::lost;
+  std::uint8_t age_seconds = 0;
+  bool operator==(const link_sample&) const = default;
+};
+
+/// Facts that only a server can judge, with its state and the other reports.
+struct observations {
+  std::vector<link_sample> links;             // the newest first
+  std::vector<std::string> expired_instances; // IDs; critical for too long
+  std::vector<std::uint64_t> transfer_terms;
+  bool operator==(const observations&) const = default;
+};
+
+enum class report_size : std::uint8_t {
+  natural,
+  padded, // needs a packet of Ethernet's full size, as does its receipt
+  small,  // omits what does not fit into one packet on any path
+};
+inline constexpr std::size_t padded_report_bytes = 1500;
 
 struct agent_report {
   std::string node;
   std::string node_id;
   std::vector<agent_problem> problems;
+  observations seen = {};
 };
 
 /// A server's response.
@@ -58,7 +91,8 @@ struct report_receipt {
 std::vector<agent_problem> bound_problems(std::vector<agent_problem> problems);
 
 bool is_agent_report(std::string_view stream);
-std::string encode_report(const agent_report& report);
+std::string encode_report(agent_report report,
+                          report_size size = report_size::natural);
 /// The result has passed `bound_problems`.
 std::optional<agent_report> decode_report(std::string_view stream);
 std::string encode_receipt(const report_receipt& receipt);

@@ -1,7 +1,9 @@
 #include "protocol/health/diagnosis.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/health/consequences.hpp"
 #include "protocol/health/fleet_diagnosis.hpp"
+#include "protocol/health/member_diagnosis.hpp"
 
 #include <algorithm>
 
@@ -15,8 +17,7 @@ constexpr double very_slow_save_ms = 500;
 // Times in logs and certificates do not match beyond these.
 constexpr std::int64_t clock_skew_ms = 1'000;
 constexpr std::int64_t large_clock_skew_ms = 60'000;
-// One failure is a restart that took long.
-constexpr std::uint64_t flapping_failures = 3;
+
 constexpr std::int64_t day = 24 * 60 * 60;
 // Time enough to have a certificate signed.
 constexpr std::int64_t certificate_seconds = 14 * day;
@@ -38,10 +39,6 @@ std::uint64_t percent_of(const usage& x) {
   return static_cast<std::uint64_t>(100 * std::min(share, 1.0));
 }
 
-std::string counted(std::uint64_t count, const std::string& what) {
-  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-}
-
 std::string time_until(std::int64_t seconds) {
   if (seconds <= 0)
     return "has expired";
@@ -49,31 +46,6 @@ std::string time_until(std::int64_t seconds) {
   auto hours = static_cast<std::uint64_t>(seconds / 3600);
   return "expires in " +
          (days > 0 ? counted(days, "day") : counted(hours, "hour"));
-}
-
-void judge_quorum(const cluster_facts& facts, findings& out) {
-  if (!facts.has_leader)
-    return out.push_back(explain_missing_leader(facts));
-  std::vector<std::string> ill;
-  for (auto& one : facts.voters)
-    if (!one.is_healthy)
-      ill.push_back(one.name);
-  auto healthy = facts.voters.size() - ill.size();
-  bool may_lose_one = healthy > facts.voters.size() / 2 + 1;
-  if (!ill.empty())
-    out.push_back(
-        {may_lose_one ? severity::warning : severity::error, "quorum",
-         "Unhealthy servers: " + listed(ill) +
-             (may_lose_one
-                  ? "."
-                  : ". If one more server fails, the cluster loses quorum."),
-         "Start them or check their logs. For details, run: praetor operator "
-         "autopilot state"});
-  else if (!facts.voters.empty() && !may_lose_one)
-    out.push_back({severity::warning, "quorum",
-                   "The cluster has " + counted(healthy, "voting server") +
-                       " and cannot tolerate a server failure.",
-                   "Run three or five servers."});
 }
 
 void judge_usage(const std::string& check, const std::string& subject,
@@ -196,81 +168,6 @@ void judge_clocks(const std::vector<agent_facts>& agents, findings& out) {
   }
 }
 
-void judge_members(const cluster_facts& facts, findings& out) {
-  std::vector<std::string> failed, without_acls;
-  std::size_t with_acls = 0;
-  for (auto& one : facts.members) {
-    if (one.has_failed)
-      failed.push_back(one.name);
-    else if (one.has_acls)
-      ++with_acls;
-    else
-      without_acls.push_back(one.name);
-  }
-  if (!failed.empty())
-    out.push_back(
-        {severity::warning, "members",
-         "Failed members: " + listed(failed) + ".",
-         facts.has_leader
-             ? "Restart them, or check their network and gossip key. If one is "
-               "permanently gone, run: praetor force-leave NODE"
-             : "Restart them. Removing servers does not restore quorum."});
-  if (with_acls > 0 && !without_acls.empty())
-    out.push_back(
-        {severity::error, "acl",
-         "ACLs are disabled on " + listed(without_acls) +
-             ", but enabled on other members.",
-         "Set acl { enabled = true } on these agents and restart them."});
-  std::map<std::string, std::uint64_t> failures;
-  for (auto& agent : facts.agents)
-    for (auto& [name, count] : agent.failures)
-      failures[name] = std::max(failures[name], count);
-  for (auto& [name, count] : failures)
-    if (count >= flapping_failures)
-      out.push_back({severity::warning, "flapping",
-                     "Member " + name + " failed and rejoined " +
-                         counted(count, "time") + " within an hour.",
-                     "Check that host for packet loss, CPU saturation or agent "
-                     "restarts. Behind NAT or a port mapping, check "
-                     "advertise_addr and advertise_ports."});
-}
-
-// Autopilot removes a failed server, which then looks like one that has left.
-void judge_lost_servers(const cluster_facts& facts, findings& out) {
-  std::set<std::string> lost;
-  for (auto& agent : facts.agents)
-    lost.insert(agent.lost_servers.begin(), agent.lost_servers.end());
-  std::uint64_t expected = 3;
-  for (auto& member : facts.members) {
-    lost.erase(member.name);
-    expected = std::max(expected, member.bootstrap_expect);
-  }
-  if (lost.empty())
-    return;
-  bool are_replaced =
-      facts.voters.size() >= expected && facts.voters.size() % 2 == 1;
-  out.push_back({are_replaced ? severity::note : severity::warning, "servers",
-                 "Servers that failed and were removed from the cluster: " +
-                     listed({lost.begin(), lost.end()}) + ".",
-                 "Restart or replace them. To forget one that will not return, "
-                 "run: praetor force-leave -prune NODE"});
-}
-
-void judge_node_names(const std::vector<agent_facts>& agents, findings& out) {
-  std::map<std::string, std::set<std::string>> conflicts;
-  for (auto& agent : agents)
-    for (auto& [name, addresses] : agent.name_conflicts)
-      conflicts[name].insert(addresses.begin(), addresses.end());
-  for (auto& [name, addresses] : conflicts)
-    out.push_back({severity::error, "node-names",
-                   "Node name conflict: " + name +
-                       " is used by the agents at " +
-                       listed({addresses.begin(), addresses.end()}) + ".",
-                   "Give each agent a unique node_name and node ID, and "
-                   "restart it. If one "
-                   "has replaced the other, run: praetor force-leave NODE"});
-}
-
 // `judge_agent` reports the agents whose metrics are known.
 void judge_blocked_members(const cluster_facts& facts, findings& out) {
   std::vector<std::string> blocked;
@@ -279,10 +176,13 @@ void judge_blocked_members(const cluster_facts& facts, findings& out) {
         std::ranges::count(facts.agents, member.name, &agent_facts::name) == 0)
       blocked.push_back(member.name);
   if (!blocked.empty())
-    out.push_back({severity::warning, "acl",
+    out.push_back({severity::warning,
+                   "acl",
                    "ACLs block registrations on " + listed(blocked) +
                        " from syncing to the catalog.",
-                   blocked_sync_advice});
+                   blocked_sync_advice,
+                   {},
+                   blocked});
 }
 
 void judge_agent_tokens(const std::vector<member_facts>& members,
@@ -354,14 +254,17 @@ void judge_backups(const cluster_facts& facts, findings& out) {
                    advice});
 }
 
-void judge_dns(const dns_facts& dns, findings& out) {
+void judge_dns(const dns_facts& dns, const std::string& node, findings& out) {
   if (!dns.problem.empty())
     out.push_back(
-        {severity::warning, "dns",
+        {severity::warning,
+         "dns",
          "DNS on this agent answers NXDOMAIN for every service: it uses the " +
              dns.token + " token, which " + dns.problem + ".",
          "Create a token with the templated policy builtin/dns, then run: "
-         "praetor acl set-agent-token dns TOKEN"});
+         "praetor acl set-agent-token dns TOKEN",
+         {},
+         {node}});
 }
 
 void judge_peering(const peering_facts& peering, findings& out) {
@@ -408,6 +311,10 @@ void judge_exports(const cluster_facts& facts, findings& out) {
 }
 
 } // namespace
+
+std::string counted(std::uint64_t count, const std::string& what) {
+  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
+}
 
 void judge_host(const agent_facts& agent, findings& out) {
   judge_usage("descriptors", "Open files on " + agent.name, agent.descriptors,
@@ -462,16 +369,22 @@ const char* to_text(severity level) {
 
 std::vector<finding> diagnose(const cluster_facts& facts) {
   findings out;
+  if (auto sole = find_overriding_problem(facts))
+    return {*sole};
   judge_quorum(facts, out);
-  for (auto& one : facts.agents)
-    judge_agent(one, out);
+  for (const auto& agent : facts.agents) {
+    auto first = out.size();
+    judge_agent(agent, out);
+    for (; first < out.size(); ++first)
+      out[first].hosts = {agent.name};
+  }
   judge_clocks(facts.agents, out);
   judge_members(facts, out);
   judge_lost_servers(facts, out);
-  judge_node_names(facts.agents, out);
+  judge_node_names(facts, out);
   judge_blocked_members(facts, out);
   judge_agent_tokens(facts.members, out);
-  judge_dns(facts.dns, out);
+  judge_dns(facts.dns, facts.node, out);
   judge_federation(facts.federation, out);
   judge_releases(facts, out);
   judge_proxies(facts.failing_proxies, out);
@@ -490,6 +403,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   // These name what other findings have in common, such as a zone.
   out.insert(out.begin(), facts.failures.begin(), facts.failures.end());
   judge_coverage(facts, out);
+  merge_consequences(facts, out);
   std::stable_sort(out.begin(), out.end(),
                    [](auto& a, auto& b) { return a.level < b.level; });
   return out;

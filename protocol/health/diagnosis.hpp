@@ -3,6 +3,7 @@
 // Tells what is wrong with a cluster and what to do about it, from facts that
 // its agents state. `praetor doctor` gathers the facts and prints the findings.
 
+#include "protocol/health/advice.hpp"
 #include "protocol/health/federation_diagnosis.hpp"
 #include "protocol/health/fleet.hpp"
 #include "protocol/health/severity.hpp"
@@ -27,10 +28,11 @@ struct usage {
 
 /// A server, or the client agent that was asked.
 struct agent_facts {
-  std::string name;    // of its node, or its address while it does not answer
+  std::string name;    // of its node, or its address if that is unknown
   std::string silence; // why it does not answer; empty: it does
   bool is_server = true;
   bool is_leader = false;
+  bool has_just_started = false;
   bool has_report = false; // which covers `judge_host` and the jobs
   bool is_older = false;   // its release lacks a feature of this one
   /// Its time, compared with that of one server; absent: not a server.
@@ -63,6 +65,7 @@ struct member_facts {
   bool trusts_agents = false;   // a server that accepts such requests
   bool is_sync_blocked = false; // by ACLs
   std::uint64_t bootstrap_expect = 0;
+  std::string server_address = {};
 };
 
 struct voter_facts {
@@ -111,8 +114,11 @@ struct cluster_facts {
   bool is_local_only = false; // the caller may examine only the queried agent
   /// Why the queried agent reaches no server. Nothing is then known about them.
   std::string connection_failure;
-  std::string reported_leader; // a server that claims so over gossip
-  std::string node;            // of the queried agent
+  /// The response, if the queried agent rejects doctor's first request.
+  std::optional<failed_read> rejection;
+  host_setup setup = host_setup::unknown; // of the queried agent
+  std::string reported_leader;            // a server that claims so over gossip
+  std::string node;                       // of the queried agent
   fleet_summary fleet;
   /// What a token that suffices for the rest may not read.
   std::vector<std::string> unexamined;
@@ -125,7 +131,7 @@ struct cluster_facts {
   std::vector<proxy_facts> failing_proxies;
   std::vector<peering_facts> peerings;
   std::set<std::string> export_consumers; // the peers in `exported-services`
-  std::vector<finding> failures;          // of services and nodes
+  std::vector<finding> failures;          // of services, nodes and the setup
   std::vector<finding> migration;         // about a live migration from Consul
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.
@@ -144,16 +150,14 @@ struct finding {
   std::string advice; // what to do next
   /// The background job whose failure this describes, if not named `check`.
   std::string job = {};
+  /// What it is about, for `merge_consequences`. Service names are lower case.
+  std::vector<std::string> hosts = {};
+  std::vector<std::string> services = {};
   friend bool operator==(const finding&, const finding&) = default;
 };
 
-/// It avoids `praetor reload`, which needs a server to resolve its token.
-inline constexpr const char* connection_advice =
-    "For a TLS error, correct cert_file, key_file or ca_file, and reload the "
-    "agent with SIGHUP (systemctl reload praetor). Otherwise check that the "
-    "servers run, retry_join, the firewall for the server port, and the "
-    "servers' advertise_addr and advertise_ports.";
-
+/// "1 day", "2 days".
+std::string counted(std::uint64_t count, const std::string& what);
 /// "a, b, c, d, e and 2 more".
 std::string listed(const std::vector<std::string>& names);
 

@@ -34,11 +34,11 @@ public:
 
 private:
   using text = std::string_view;
-  using group_key = std::tuple<severity, text, text, text>;
+  using group_key = std::tuple<severity, text, text, text, text>;
 
   problem_group& group_of(const agent_problem& problem) {
     const group_key key{problem.level, problem.check, problem.what,
-                        problem.advice};
+                        problem.advice, problem.subject};
     if (auto found = groups_.find(key); found != groups_.end())
       return found->second;
     if (groups_.size() >= fleet_table::groups_max ||
@@ -80,7 +80,8 @@ bool fleet_table::accept(agent_report report, instant now) {
       std::min(text_bytes_max / members_.size(), text_bytes_max - bytes_);
   for (auto& problem : report.problems) {
     auto bytes = sizeof problem + problem.check.size() + problem.what.size() +
-                 problem.advice.size();
+                 problem.advice.size() + problem.subject.size() +
+                 problem.detail.size();
     if (member.bytes + bytes > share) {
       member.problems.push_back({problem.level, "agents",
                                  "There are further problems on {hosts}.",
@@ -90,6 +91,8 @@ bool fleet_table::accept(agent_report report, instant now) {
     member.bytes += bytes;
     member.problems.push_back(std::move(problem));
   }
+  if (report.seen != observations())
+    member.seen = std::make_shared<const observations>(std::move(report.seen));
   bytes_ += member.bytes;
   return true;
 }
@@ -113,6 +116,18 @@ std::uint64_t fleet_table::count_troubled(instant now) const {
          member.problems.front().level != severity::note))
       ++count;
   return count;
+}
+
+fleet_observations fleet_table::observed(instant now) const {
+  const auto none = std::make_shared<const observations>();
+  fleet_observations all;
+  for (const auto& [node, member] : members_)
+    all.insert(
+        all.end(),
+        {node,
+         {member.updated,
+          member.seen && !is_overdue(member, now) ? member.seen : none}});
+  return all;
 }
 
 fleet_summary fleet_table::summarize(

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 
 namespace praetor::health {
 
@@ -24,6 +25,12 @@ struct fleet_summary {
   bool is_filtered = false; // ACLs hide some members
 };
 
+struct dated_observations {
+  instant at;
+  std::shared_ptr<const observations> seen; // never null
+};
+using fleet_observations = std::map<std::string, dated_observations>;
+
 class fleet_table {
 public:
   /// Each member can use an equal share.
@@ -41,6 +48,8 @@ public:
   span interval() const;
   /// Counts the members that are silent or report more than notes.
   std::uint64_t count_troubled(instant now) const;
+  /// Has an entry for each member, which is empty if its report is overdue.
+  fleet_observations observed(instant now) const;
   fleet_summary
   summarize(instant now,
             const std::function<bool(const std::string&)>& may_read) const;
@@ -54,6 +63,7 @@ private:
     span interval{}; // that the member was given
     std::vector<agent_problem> problems;
     std::size_t bytes = 0;
+    std::shared_ptr<const observations> seen = {}; // null if empty
   };
 
   bool is_overdue(const entry& member, instant now) const;

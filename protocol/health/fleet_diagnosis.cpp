@@ -23,11 +23,34 @@ std::string describe_group(const problem_group& group) {
   for (; at != std::string::npos;
        at = text.find(hosts_marker, at + nodes.size()))
     text.replace(at, hosts_marker.size(), nodes);
+  if (group.problem.check == "lookups" && !group.problem.subject.empty())
+    text += ": " + group.problem.subject;
   if (auto minutes = group.problem.seconds / 60; minutes > 1)
     text += " (for " + std::to_string(minutes) + " minutes)";
   if (nodes.ends_with(" more"))
     text += " (all hosts: GET /v1/operator/agents)";
+  if (!group.problem.detail.empty())
+    text += ". " + group.problem.detail;
   return printable(text);
+}
+
+// The same error may be frequent on one host and rare on another.
+std::vector<problem_group> merge_levels(std::vector<problem_group> groups) {
+  std::ranges::stable_sort(
+      groups, {}, [](const auto& group) { return group.problem.level; });
+  std::vector<problem_group> merged;
+  for (auto& group : groups) {
+    auto same = std::ranges::find_if(merged, [&](const problem_group& other) {
+      return other.problem.check == "requests" &&
+             other.problem.what == group.problem.what;
+    });
+    if (same != merged.end())
+      same->nodes.insert(same->nodes.end(), group.nodes.begin(),
+                         group.nodes.end());
+    else if (!group.nodes.empty())
+      merged.push_back(std::move(group));
+  }
+  return merged;
 }
 
 // The rules for these jobs have more details than the job's record.
@@ -46,8 +69,9 @@ const char* advice_for_failed_read(const cluster_facts& facts,
   if (read.status == 429)
     return "Retry, or raise limits.request_limits or limits.rpc_rate.";
   if (!facts.connection_failure.empty())
-    return "This agent cannot resolve tokens without a server. Use its "
-           "acl.tokens.agent_recovery token, or run doctor on a server.";
+    return "This agent cannot resolve tokens without a server. Run doctor on a "
+           "server, as the owner of an enrolled host's data directory, or with "
+           "the acl.tokens.agent_recovery token.";
   if (read.is_token_unresolved)
     return "The primary datacenter cannot be reached to resolve the token. "
            "Check retry_join_wan or primary_gateways.";
@@ -70,12 +94,16 @@ std::string listed(const std::vector<std::string>& names) {
 
 finding explain_missing_leader(const cluster_facts& facts) {
   if (!facts.connection_failure.empty())
-    return {severity::error, "rpc",
+    return {severity::error,
+            "rpc",
             "This agent cannot reach the servers, so they and the other agents "
             "were not examined: " +
                 facts.connection_failure,
-            connection_advice};
+            connection_advice(facts.connection_failure, facts.setup),
+            {},
+            {facts.node}};
   auto leader = facts.reported_leader;
+  std::string connection_error;
   std::size_t servers = 0;
   std::size_t silent = 0;
   std::size_t stopped = 0; // a partition usually causes timeouts instead
@@ -83,6 +111,8 @@ finding explain_missing_leader(const cluster_facts& facts) {
     servers += agent.is_server ? 1 : 0;
     silent += agent.silence.empty() ? 0 : 1;
     stopped += is_connection_refused(agent.silence) ? 1 : 0;
+    if (!agent.silence.empty())
+      connection_error = agent.silence;
     if (agent.is_leader)
       leader = agent.name;
   }
@@ -104,7 +134,8 @@ finding explain_missing_leader(const cluster_facts& facts) {
     return {severity::error, "quorum",
             "The queried server has no leader, but " + printable(leader) +
                 " has recently reported that it is the leader.",
-            std::string("Run doctor there. ") + connection_advice};
+            "Run doctor there. " +
+                connection_advice(connection_error, facts.setup)};
   if (silent > 0 && servers - silent < quorum)
     return {severity::error, "quorum",
             "The queried server has no leader and cannot reach a quorum of "
@@ -116,19 +147,45 @@ finding explain_missing_leader(const cluster_facts& facts) {
           "A new cluster needs bootstrap_expect servers."};
 }
 
+std::optional<finding> find_overriding_problem(const cluster_facts& facts) {
+  if (const auto& read = facts.rejection)
+    return finding{
+        severity::error, "rejected-requests",
+        "This agent rejects requests with status " +
+            std::to_string(read->status) +
+            ", so nothing was examined: " + read->cause,
+        read->status == 429
+            ? "Run doctor on another host to find the busy client. Stop it, or "
+              "raise limits.request_limits, limits.rpc_rate or "
+              "limits.http_max_conns_per_client."
+            : "Check the address and its scheme, and the agent's http_config."};
+  for (const auto& group : facts.fleet.groups)
+    if (group.problem.check == "revoked" &&
+        std::ranges::count(group.nodes, facts.node) > 0)
+      return finding{severity::error, "revoked", describe_group(group),
+                     printable(group.problem.advice)};
+  return {};
+}
+
 void judge_reports(const cluster_facts& facts, std::vector<finding>& out) {
   const auto known = out;
-  for (const auto& group : facts.fleet.groups) {
+  for (const auto& group : merge_levels(facts.fleet.groups)) {
     const auto& problem = group.problem;
-    if (group.nodes.empty() ||
-        std::ranges::any_of(
+    if (std::ranges::any_of(
             known, [&](const auto& other) { return restates(problem, other); }))
       continue;
     // Any member can write this text, so it must not pass for doctor's own.
     const bool is_own = std::ranges::count(group.nodes, facts.node) > 0;
     out.push_back(
-        {problem.level, printable(problem.check), describe_group(group),
-         (is_own ? "" : "The agent suggests: ") + printable(problem.advice)});
+        {problem.level,
+         printable(problem.check),
+         describe_group(group),
+         (is_own ? "" : "The agent suggests: ") + printable(problem.advice),
+         {},
+         group.nodes});
+    if (!problem.subject.empty())
+      (problem.check == "lookups" ? out.back().services
+                                  : out.back().hosts) = {problem.subject};
   }
 }
 
@@ -136,10 +193,13 @@ void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
   auto add = [&](severity level, const std::vector<std::string>& names,
                  const std::string& reason, const char* advice) {
     if (!names.empty())
-      out.push_back({level, "unexamined",
+      out.push_back({level,
+                     "unexamined",
                      "Not examined, because " + reason + ": " +
                          printable(listed(names)) + ".",
-                     advice});
+                     advice,
+                     {},
+                     names});
   };
   add(severity::warning, facts.fleet.silent,
       "their health reports do not arrive",
@@ -160,9 +220,10 @@ void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
     add(severity::warning, {"some agents"}, "the token may not read them",
         doctor_token_advice);
   for (const auto& read : facts.failed_reads)
-    out.push_back({severity::warning, "access",
-                   "Failed to read " + read.subject + ": " + read.cause,
-                   advice_for_failed_read(facts, read)});
+    out.push_back(
+        {facts.connection_failure.empty() ? severity::warning : severity::note,
+         "access", "Failed to read " + read.subject + ": " + read.cause,
+         advice_for_failed_read(facts, read)});
 }
 
 } // namespace praetor::health

@@ -12,4 +12,7 @@ void judge_reports(const cluster_facts& facts, std::vector<finding>& out);
 /// Adds what could not be examined.
 void judge_coverage(const cluster_facts& facts, std::vector<finding>& out);
 
+/// A problem of the queried agent that makes all other findings misleading.
+std::optional<finding> find_overriding_problem(const cluster_facts& facts);
+
 } // namespace praetor::health

@@ -46,13 +46,12 @@ def lost_server(binary, home):
     lost = all.others(all.leader())[0]
     lost.kill()
     name = f"s{all.nodes.index(lost)}"
+    until("gossip confirms the failure",
+          lambda: "failed" in client.cli("members").out)
     code, said = until_found(
-        client, f"warning members: Failed members: {name}.")
-    equal(code, 2, "exit code")
-    contains(said, f"error quorum: Unhealthy servers: {name}. If one more "
-                   "server fails, the cluster loses quorum.")
-    check(any(f"{lost.address}:8300 does not respond" in one for one in said),
-          f"{said}")
+        client, f"error quorum: Unhealthy servers: {name}. If one more server "
+        f"fails, the cluster loses quorum. Server {name} does not respond")
+    equal((code, len(said)), (2, 1), f"the exit code and the size of {said}")
     last, other = all.others(lost)
     other.kill()
     until_found(last, "error quorum: The cluster has no leader")

@@ -55,6 +55,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     PRAETOR_ASSERT(!gossip::decode_stream(bytes));
   if (auto report = health::decode_report(bytes)) {
     auto read = health::decode_report(health::encode_report(*report));
+    // Escaping may have made it too large, and then the last ones are omitted.
+    if (read)
+      report->problems.resize(read->problems.size());
     PRAETOR_ASSERT(!read || read->problems == report->problems);
   }
   (void)health::decode_receipt(bytes);

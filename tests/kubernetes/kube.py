@@ -163,7 +163,8 @@ class Release:
 
     def until_doctor_passes(self):
         try:
-            until("helm test", lambda: helm("test praetor").code == 0, 90, 3)
+            # Repeated elections are a warning for five minutes.
+            until("helm test", lambda: helm("test praetor").code == 0, 360, 3)
         except AssertionError:
             helm("test praetor --logs").ok()
 

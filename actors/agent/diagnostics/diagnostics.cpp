@@ -2,6 +2,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/diagnostics/cluster_review.hpp"
 #include "actors/agent/diagnostics/health_responses.hpp"
 #include "actors/agent/diagnostics/host.hpp"
 #include "actors/agent/diagnostics/metrics.hpp"
@@ -306,9 +307,9 @@ void get_server_metrics(diagnostics_ptr self,
       [=](gauge_list gauges) {
         auto& context = *self->state.context;
         auto metrics = json_metrics_response(context, std::move(gauges), false);
-        respond(http::render_server_metrics(context.config().node_name,
-                                            context.wall_ms(), *metrics->body,
-                                            call.pretty));
+        respond(http::render_server_metrics(
+            context.config().node_name, context.wall_ms(),
+            self->state.monitor->uptime(), *metrics->body, call.pretty));
       },
       respond_with_error(self, respond));
 }
@@ -408,15 +409,27 @@ void get_problems(diagnostics_ptr self,
   const auto& context = *self->state.context;
   monitor.refresh();
   if (!call.request.of_all)
-    return respond(render_own_jobs(context, monitor, call.pretty));
-  // The errors are those of the agent's log, which requires agent:read.
-  auto may_read = [&rights = call.rights](const std::string& node) {
-    return !rights ||
-           (rights->allows(model::resource::agent, node, model::access::read) &&
-            rights->allows(model::resource::node, node, model::access::read));
+    return respond(render_own_jobs(context, monitor, call.rights, call.pretty));
+  auto lease = self->state.reviews.acquire(call.client());
+  if (!lease)
+    return respond(
+        http::error_reply(429, "failed to review the cluster: the limit of " +
+                                   std::to_string(reviews_max) +
+                                   " pending reviews is reached; retry later"));
+  auto fleet = monitor.fleet().summarize(
+      context.time->now(), std::bind_front(may_examine, call.rights));
+  for (auto& group : fleet.groups)
+    redact(group.problem, call.rights);
+  auto finish = [fleet = std::move(fleet), lease, respond,
+                 pretty = call.pretty](const auto& findings) {
+    respond(findings ? render_fleet(fleet, *findings, pretty)
+                     : http::error_reply(500, findings.failure().text));
   };
-  respond(render_fleet(monitor.fleet().summarize(context.time->now(), may_read),
-                       call.pretty));
+  auto review = prepare_review(context, monitor, call.rights);
+  if (context.loop == nullptr) // a simulated node has no threads
+    return finish(review());
+  self->state.reviewer.run<std::vector<health::finding>>(
+      self, std::move(review), std::move(finish));
 }
 
 void schedule_monitor(diagnostics_ptr self) {

@@ -10,6 +10,7 @@
 #include "actors/agent/diagnostics/usage_reporter.hpp"
 #include "actors/agent/events/user_events.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
+#include "actors/runtime/blocking_worker.hpp"
 #include "protocol/gossip/member_incidents.hpp"
 #include "protocol/gossip/recent_failures.hpp"
 
@@ -17,6 +18,9 @@ namespace praetor::actors {
 
 /// Each profiler has a thread.
 inline constexpr std::size_t profilers_max = 8;
+
+/// Each pending review of the cluster holds a snapshot of the state.
+inline constexpr std::size_t reviews_max = 32;
 
 /// How often gauges are pushed to statsd and similar sinks (Consul's value).
 inline constexpr span gauges_interval = std::chrono::seconds(1);
@@ -55,6 +59,8 @@ struct diagnostics_state {
   std::unique_ptr<health_monitor> monitor;
   usage_reporter usage;
   fair_quota profilers{profilers_max};
+  blocking_worker reviewer;
+  fair_quota reviews{reviews_max};
 };
 
 using diagnostics_ptr = io::pinned_ptr<diagnostics_actor, diagnostics_state>;

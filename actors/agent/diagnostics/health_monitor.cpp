@@ -1,8 +1,10 @@
 #include "actors/agent/diagnostics/health_monitor.hpp"
 
 #include "actors/agent/diagnostics/token_checks.hpp"
+#include "actors/base/symptoms.hpp"
 #include "actors/gossip/member_tags.hpp"
 #include "actors/messages/common_jobs.hpp"
+#include "actors/runtime/cached_time.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/health/diagnosis.hpp"
@@ -14,15 +16,14 @@ namespace {
 
 constexpr span host_check_interval = std::chrono::seconds(5);
 
+// `fit_advice` supplies the advice of these two.
 constexpr job_kind client_rpc_job{
     .name = "rpc",
     .problem = "RPCs fail, so the catalog has outdated health for the services",
-    .advice = health::connection_advice,
     .level = health::severity::error,
     .grace = std::chrono::seconds(2)};
 constexpr job_kind server_rpc_job{.name = "server-rpc",
-                                  .problem = "RPCs to a live server fail",
-                                  .advice = health::connection_advice};
+                                  .problem = "RPCs to a live server fail"};
 constexpr job_kind wan_members_job{
     .name = "wan",
     .problem = "Servers of other datacenters are unreachable",
@@ -58,7 +59,7 @@ bool is_caused_by_no_server(std::string_view text) {
 health_monitor::health_monitor(caf::scheduled_actor* self,
                                agent_context_ptr context, agent_actor agent)
     : self_(self), context_(std::move(context)), agent_(std::move(agent)),
-      schedule_(context_->seed) {}
+      schedule_(context_->seed), started_(context_->time->now()) {}
 
 void health_monitor::start() {
   if (!context_->config().server)
@@ -94,6 +95,7 @@ void health_monitor::on_event(const pool_event& event) {
       is_live && is_server(member) && member.name != context_->node_name();
   if (servers_.erase(member.name) > 0 && !(is_peer && has_reports)) {
     schedule_.remove_server(member.name);
+    sizes_.remove(member.name);
     context_->published->jobs.succeed(health_report_job, member.name);
   }
   if (is_peer)
@@ -183,7 +185,23 @@ void health_monitor::run_periodic_checks() {
   check_own_tokens(self_, context_);
 }
 
+void health_monitor::collect_symptoms() {
+  const auto now = context_->time->now();
+  auto collected = symptoms::collect(
+      context_->loop ? io::cached_time(*context_->loop) : instant());
+  requests_.add(collected.requests, now);
+  for (auto& sample : collected.links)
+    observer_.add_link(std::move(sample), now);
+  for (auto& id : collected.expired_instances) {
+    observer_.add_expired_instance(std::move(id), now);
+    schedule_.on_change(now);
+  }
+  const auto raft = context_->published->raft.current_leadership();
+  observer_.on_terms(raft->in_term, raft->transfer_term);
+}
+
 void health_monitor::collect_problems() {
+  collect_symptoms();
   poll_job_states(*context_);
   auto now = context_->time->now();
   if (now >= next_host_check_) {
@@ -209,9 +227,22 @@ void health_monitor::collect_problems() {
                                 job.name != client_rpc_job.name &&
                                 is_caused_by_no_server(job.last_error);
     if (job.is_problem(now) && !is_consequence &&
-        seen.insert(job.name + job.last_error).second)
+        seen.insert(job.name + job.last_error).second) {
       found.push_back(problem_of(job, now));
+      // Both errors begin with the name of the server.
+      if (job.name == server_rpc_job.name || job.name == health_report_job.name)
+        found.back().subject =
+            job.last_error.substr(0, job.last_error.find_first_of(": "));
+    }
   }
+  std::ranges::move(requests_.problems(context_->node_name(), now),
+                    std::back_inserter(found));
+  if (std::ranges::count(found, "revoked", &health::agent_problem::check) > 0)
+    std::erase_if(found,
+                  [](const auto& other) { return other.check != "revoked"; });
+  for (auto& problem : found)
+    fit_advice(problem, is_enrolled() ? health::host_setup::enrolled
+                                      : health::host_setup::manual);
   found = health::bound_problems(std::move(found));
   if (found != problems_)
     schedule_.on_change(now);
@@ -233,7 +264,12 @@ void health_monitor::tick() {
 }
 
 health::agent_report health_monitor::own_report() const {
-  return {context_->node_name(), context_->info->node.id, problems_};
+  auto seen = observer_.current(context_->time->now());
+  for (auto& server : sizes_.blocked())
+    seen.links.insert(seen.links.begin(),
+                      {std::move(server), health::link_fault::size});
+  return {context_->node_name(), context_->info->node.id, problems_,
+          std::move(seen)};
 }
 
 void health_monitor::send_report(const std::string& server) {
@@ -245,6 +281,8 @@ void health_monitor::send_report(const std::string& server) {
             : health::decode_receipt(std::get<std::string>(response.what));
     schedule_.on_response(server, receipt, context_->time->now(),
                           context_->wall_ms());
+    for (const auto& due : sizes_.on_response(server, receipt.has_value()))
+      schedule_.add_server(due, context_->time->now());
     auto& jobs = context_->published->jobs;
     if (receipt || !servers_.contains(server))
       return jobs.succeed(health_report_job, server);
@@ -253,19 +291,28 @@ void health_monitor::send_report(const std::string& server) {
                   (failure != nullptr ? failure->text : "invalid receipt"),
               server);
   };
+  const auto size =
+      sizes_.next(server, context_->time->now(), schedule_.interval());
   request(self_, context_->lan, at::publish::value,
           gossip_datagram{servers_.at(server).gossip,
-                          health::encode_report(own_report())})
+                          health::encode_report(own_report(), size)})
       .then(on_response, [](caf::error&) {}); // the node is stopping
 }
 
 std::string health_monitor::on_report(std::string_view bytes) {
   auto report = health::decode_report(bytes);
+  if (report && servers_.contains(report->node))
+    for (auto term : report->seen.transfer_terms)
+      observer_.add_transfer_term(term);
   if (!report || report->node == context_->node_name() ||
       !fleet_.accept(*std::move(report), context_->time->now()))
     return {};
-  return health::encode_receipt({context_->wall_ms(), fleet_.interval(),
-                                 context_->published->raft.is_leader()});
+  auto receipt =
+      health::encode_receipt({context_->wall_ms(), fleet_.interval(),
+                              context_->published->raft.is_leader()});
+  if (bytes.size() >= health::padded_report_bytes)
+    receipt.resize(health::padded_report_bytes);
+  return receipt;
 }
 
 } // namespace praetor::actors

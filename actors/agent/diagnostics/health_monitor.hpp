@@ -5,7 +5,10 @@
 
 #include "actors/agent/diagnostics/self_checks.hpp"
 #include "protocol/health/fleet.hpp"
+#include "protocol/health/links.hpp"
+#include "protocol/health/observer.hpp"
 #include "protocol/health/report_schedule.hpp"
+#include "protocol/health/request_window.hpp"
 #include <set>
 
 namespace praetor::actors {
@@ -27,6 +30,9 @@ public:
 
   const agent_problems& problems() const { return problems_; }
   const health::fleet_table& fleet() const { return fleet_; }
+  const health::observer& observer() const { return observer_; }
+  span uptime() const { return context_->time->now() - started_; }
+  bool is_enrolled() const { return context_->config().tls.enrollment.enabled; }
   /// Another server that claims over gossip to be the leader, if any.
   std::string reported_leader() const { return schedule_.leader(); }
 
@@ -41,6 +47,7 @@ private:
   void check_server_connections();
   void probe_servers();
   void run_periodic_checks();
+  void collect_symptoms();
   void collect_problems();
   void send_report(const std::string& server);
   health::agent_report own_report() const;
@@ -50,6 +57,10 @@ private:
   agent_actor agent_;
   health::fleet_table fleet_;
   health::report_schedule schedule_;
+  health::request_window requests_;
+  health::observer observer_;
+  health::packet_size_test sizes_;
+  instant started_;
   std::map<std::string, server_addresses> servers_;     // live, except this one
   std::map<std::string, server_addresses> wan_servers_; // of other datacenters
   std::set<std::string> failed_wan_servers_;

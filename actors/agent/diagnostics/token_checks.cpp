@@ -35,6 +35,14 @@ constexpr job_kind dns_token_job{
               "acl set-agent-token dns TOKEN",
     .grace = std::chrono::seconds(2)};
 
+constexpr job_kind open_default_token_job{
+    .name = "default-token-scope",
+    .problem = "Requests without a token can manage ACLs",
+    .advice = "Create a token with only the permissions that every local "
+              "program may have, save it in acl.tokens, and run on that host: "
+              "praetor acl set-agent-token default TOKEN",
+    .grace = {}};
+
 void judge_own_token(const agent_context& context, const std::string& secret,
                      const result<model::rights>& rights) {
   auto& jobs = context.published->jobs;
@@ -49,8 +57,14 @@ void judge_own_token(const agent_context& context, const std::string& secret,
       rights || secret.empty()
           ? std::string()
           : "it is unknown, deleted or expired (" + rights.failure().text + ")";
-  if (secret == tokens->user)
+  if (secret == tokens->user) {
     report(default_token_job, invalid);
+    if (rights && !secret.empty() &&
+        (*rights)->allows(model::resource::acl, model::access::write))
+      jobs.fail(open_default_token_job, "the default token has acl:write");
+    else
+      jobs.forget(open_default_token_job);
+  }
   if (secret == tokens->files || tokens->files.empty())
     report(files_token_job, tokens->files.empty() ? "" : invalid);
   if (secret == agent_secret(*tokens)) {
@@ -123,7 +137,8 @@ void check_own_tokens(caf::scheduled_actor* self,
     if (!secret.empty())
       secrets.insert(secret);
   if (tokens->user.empty())
-    context->published->jobs.forget(default_token_job);
+    for (const auto& job : {default_token_job, open_default_token_job})
+      context->published->jobs.forget(job);
   auto state = context->published->state.newest();
   for (const auto& secret : secrets)
     if (!context->access->is_known_here(secret))

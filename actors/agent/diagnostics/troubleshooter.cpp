@@ -8,6 +8,7 @@
 #include "dns/query.hpp"
 #include "dns/recursion.hpp"
 #include "http/agent_action.hpp"
+#include "http/doctor/marker.hpp"
 #include "http/doctor/report.hpp"
 #include "http/json/write.hpp"
 #include "protocol/model/acl/permitted.hpp"
@@ -76,7 +77,9 @@ void continue_doctor(troubleshooter_ptr self,
     auto read = state.reads.emplace(state.reads.end());
     read->call(
         self, state.context->open_api_session,
-        {.target = path, .token = run->token},
+        {.target = path,
+         .token = run->token,
+         .headers = {{http::doctor::marker_header, "1"}}},
         [=](const http::api_response& response) {
           self->state.reads.erase(read);
           run->responses[path] = {

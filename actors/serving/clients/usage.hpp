@@ -28,6 +28,7 @@ public:
   loop_usage(io::loop& loop, std::size_t capacity)
       : loop_(loop), table_(capacity) {}
 
+  io::loop& loop() const { return loop_; }
   /// Takes no lock, because only this loop writes the table.
   const usage_label* find(client_id client) const {
     return table_.find(client);

@@ -195,6 +195,11 @@ void http_service::on_socket(int socket, std::string peer, bool is_secure) {
 void http_service::begin(const http_loop& where, int socket,
                          const std::string& peer, const secure_ptr& secure) {
   bool is_excess = !counts_->add(peer);
+  if (is_excess)
+    symptoms::count(
+        symptoms::channel::http, symptoms::outcome::rejected,
+        "status 429 (more connections than limits.http_max_conns_per_client)",
+        peer);
   auto& counts = is_excess ? excess_counts_ : counts_;
   if (is_excess &&
       (counts->total() >= excess_connections_max || !counts->add(peer))) {

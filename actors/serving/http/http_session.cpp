@@ -70,7 +70,7 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
     };
     return audit_response(self, active_token(state), response, send);
   }
-  state.usage.end(*state.services, *response);
+  end_counting(state, response.get());
   if (active.snapshot && begin_snapshot_download(self, *response, source))
     return;
   auto completed = std::move(active.request);
@@ -317,7 +317,7 @@ void execute_route(http_session_ptr self, http::routed&& routed,
 void route_request(http_session_ptr self, const std::string& token) {
   auto& with = *self->state.services;
   auto& active = *self->state.active().request;
-  self->state.usage.begin(active_handle(self), with, token);
+  begin_counting(self->state, active_handle(self), token);
   if (must_wait(self->state))
     return wait_for_turn(active_handle(self), self->state, token,
                          [=] { route_request(self, token); });

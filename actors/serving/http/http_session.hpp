@@ -4,6 +4,7 @@
 #include "actors/net/byte_stream.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/clients/accounting.hpp"
+#include "actors/serving/clients/outcomes.hpp"
 #include "actors/serving/http/audit_trail.hpp"
 #include "actors/serving/http/session_states.hpp"
 #include "actors/serving/open_request.hpp"
@@ -111,6 +112,7 @@ struct http_session_state {
   session_deadline deadline;
   request_times times;
   request_usage usage;
+  outcome_watch outcome;
   /// Identifies the client to `blocking_queries`. It is reused across queries.
   waiting_client_ptr client;
 };
@@ -139,6 +141,12 @@ std::unique_ptr<responder> make_body_gate(http_session_ptr self,
 void authorize_body(http_session_ptr self);
 
 // -- session_admission.cpp ----------------------------------------------------
+
+/// These count the usage and the outcome of the active request. Without a
+/// response, its client has disconnected.
+void begin_counting(http_session_state& session, const open_request& call,
+                    const std::string& token);
+void end_counting(http_session_state& session, const http::rendered* response);
 
 /// Counts the active request and applies all limits. If it returns false, the
 /// request has been rejected or is about to be.

@@ -127,6 +127,7 @@ void cancel_active_request(http_session_ptr self) {
   if (auto& active = state.active(); active.window_place && active.has_turn)
     services.time->remind(self, abandoned_request_time,
                           abandoned_request{active.window_place});
+  end_counting(state, nullptr);
   cancel_snapshot_stream(self);
   audit_disconnect(services, state.active());
   state.times.abandon(services);

@@ -4,6 +4,7 @@
 #include "actors/serving/admission.hpp"
 #include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/execute.hpp"
+#include "actors/serving/rpc/call_duration.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
 
@@ -118,6 +119,8 @@ bool admit_call(rpc_server_state& server, const open_request& call,
   // Only HTTP sessions set these. An agent's own requests, such as those for
   // alias checks and for resolving tokens, are never throttled.
   const bool is_from_client = opened.takes_parts || !opened.by.address.empty();
+  if (is_from_client && !is_subscription(origin))
+    opened.watch.begin(with, request, symptoms::channel::forwarded);
   if (is_from_client && has_client_limits(with) &&
       throttle_request(call, with, request, routed, http::token_of(request)))
     return false;

@@ -1,6 +1,7 @@
 #include "actors/serving/rpc/forwarding.hpp"
 
 #include "actors/transport/reply_parts.hpp"
+#include "http/doctor/marker.hpp"
 #include "http/intention_policy.hpp"
 #include "http/options.hpp"
 #include "http/read_action.hpp"
@@ -12,9 +13,9 @@ namespace praetor::actors {
 namespace {
 
 // Those that the routes read, and what names the trace.
-constexpr std::string_view forwarded_headers[] = {"Accept", "Cache-Control",
-                                                  "Last-Event-ID", trace_header,
-                                                  http::transfer_header};
+constexpr std::string_view forwarded_headers[] = {
+    "Accept",     "Cache-Control",       "Last-Event-ID",
+    trace_header, http::transfer_header, http::doctor::marker_header};
 constexpr const char* token_header = "X-Consul-Token";
 
 } // namespace

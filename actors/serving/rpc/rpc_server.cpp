@@ -57,6 +57,9 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);
   one.usage.end(*state.with, head.status, (body ? *body : head.body).size());
+  if (auto sample =
+          one.watch.end(*state.with, head.status, body ? *body : head.body))
+    describe_request(*state.with, *sample, one.by, one.usage.client(), nullptr);
   check_views_later(self);
   if (one.grant_token) {
     head.headers.reserve(head.headers.size() + 2);

@@ -2,6 +2,7 @@
 
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/clients/accounting.hpp"
+#include "actors/serving/clients/outcomes.hpp"
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/serving/views/view_publisher.hpp"
@@ -47,6 +48,7 @@ struct rpc_server_state : rpc_server_parts {
     std::string acl_datacenter; // see `responder`
     request_notes_ptr notes = {};
     request_usage usage;
+    outcome_watch watch;
     std::size_t request_bytes = 0;
     quota_lease lease;                         // of `waiting`
     memory_charge charge;                      // while it waits

@@ -9,6 +9,7 @@
 #include "actors/serving/rpc/call_duration.hpp"
 #include "actors/serving/rpc/server_requests.hpp"
 #include "actors/transport/reply_parts.hpp"
+#include "http/doctor/marker.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/stagger.hpp"
 
@@ -160,6 +161,9 @@ void finish_call(server_client_ptr self, const job_ptr& job, pending_call& rpc,
 job_ptr make_call_job(server_client_ptr self, pending_call& rpc) {
   auto job = std::make_shared<client_job>();
   job->ticket = rpc.request.ticket;
+  if (rpc.request.target == std::string_view(http::doctor::leader_path) &&
+      !forwarded_header(rpc.request, http::doctor::marker_header).empty())
+    job->until = self->state.time->now() + std::chrono::seconds(2);
   const auto& answers = self->state.saved;
   if (!answers)
     return job;
@@ -335,7 +339,8 @@ void begin_job(server_client_ptr self, bool changes_nothing,
                bool is_limited, const job_ptr& one) {
   if (is_limited && is_over_limit(self->state, client))
     return give_up(agent_rate_limited());
-  one->until = self->state.time->now() + self->state.leader_wait;
+  if (one->until == instant{})
+    one->until = self->state.time->now() + self->state.leader_wait;
   one->changes_nothing = changes_nothing;
   one->send = std::move(how);
   one->give_up = std::move(give_up);

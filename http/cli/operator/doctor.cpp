@@ -3,7 +3,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/terminal.hpp"
-#include "http/doctor/report.hpp"
+#include "http/doctor/over_http.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
@@ -41,24 +41,7 @@ int doctor(call& c) {
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
-  // The servers do not know an owner's token, but may accept the default token.
-  auto how = api->how();
-  const bool is_owner = how.is_client_owner && !how.admin_token.empty();
-  if (is_owner)
-    how.admin_token.clear();
-  const client::client cluster(how);
-  auto read = [&](const std::string& path) {
-    client::request request;
-    request.timeout = std::chrono::seconds(30); // the agent may be frozen
-    constexpr std::string_view datacenter_query = "?dc=";
-    auto query = path.find(datacenter_query);
-    request.path = path.substr(0, query);
-    if (query != path.npos)
-      request.query.emplace_back("dc",
-                                 path.substr(query + datacenter_query.size()));
-    return (path.starts_with("/v1/agent/") ? *api : cluster).call(request);
-  };
-  auto gathered = doctor::gather(read, is_owner);
+  auto gathered = doctor::gather_over_http(*api);
   if (!gathered) {
     c.refuse("Error querying agent", gathered);
     return has_errors;

@@ -41,7 +41,7 @@ rendered_ptr render_server_reports(const std::vector<server_report>& reports,
 }
 
 rendered_ptr render_server_metrics(const std::string& node_name,
-                                   std::uint64_t unix_ms,
+                                   std::uint64_t unix_ms, span uptime,
                                    const std::string& metrics_json,
                                    bool pretty) {
   std::string body;
@@ -50,6 +50,8 @@ rendered_ptr render_server_metrics(const std::string& node_name,
   json.begin_object();
   json.field("Name", node_name);
   json.field("UnixMs", unix_ms);
+  json.field("UptimeSeconds",
+             static_cast<std::uint64_t>(uptime / std::chrono::seconds(1)));
   json.key("Metrics");
   json.raw(metrics_json);
   json.end_object();

@@ -28,7 +28,7 @@ rendered_ptr render_server_reports(const std::vector<server_report>& reports,
 
 /// GET /v1/operator/servers?local-only: a server's clock and metrics.
 rendered_ptr render_server_metrics(const std::string& node_name,
-                                   std::uint64_t unix_ms,
+                                   std::uint64_t unix_ms, span uptime,
                                    const std::string& metrics_json,
                                    bool pretty);
 

@@ -61,6 +61,29 @@ TEST_CASE("a server that does not answer is not judged any further") {
         lines{"error servers: Server c does not respond: connection refused"});
 }
 
+TEST_CASE("a dead server is one finding, and a starting one only a note") {
+  auto facts = healthy_cluster();
+  facts.voters[1].is_healthy = false;
+  auto starting = facts;
+  starting.agents[1].has_just_started = true;
+  CHECK(diagnose(starting).at(0).level == severity::note);
+  facts.setup = host_setup::enrolled;
+  facts.agents[1].silence = "connection refused";
+  facts.members[1].has_failed = true;
+  REQUIRE(diagnose(facts).size() == 1);
+  CHECK(diagnose(facts)[0].advice.ends_with("praetor cluster revoke NODE"));
+}
+
+TEST_CASE("a leader's bad link explains its unhealthy followers") {
+  auto facts = healthy_cluster();
+  facts.voters[1].is_healthy = false;
+  facts.failures = {{.check = "links", .what = "Loss at a.", .hosts = {"a"}}};
+  CHECK(found_in(facts).size() == 2);
+  facts.agents[0].is_leader = true;
+  REQUIRE(found_in(facts).size() == 1);
+  CHECK(found_in(facts)[0].starts_with("error links: Loss at a."));
+}
+
 TEST_CASE("slow disks and limits nearly reached are named") {
   auto facts = healthy_cluster();
   facts.agents[0].save_ms = 80;
@@ -92,7 +115,8 @@ TEST_CASE("members that failed or flap are named") {
   auto facts = healthy_cluster();
   for (auto* name : {"d", "e", "f", "g", "h", "i", "j"})
     facts.members.push_back({name, false, true});
-  facts.agents[0].failures = {{"x", 2}, {"y", 3}};
+  facts.members.insert(facts.members.end(), {{"x"}, {"y"}});
+  facts.agents[0].failures = {{"x", 2}, {"y", 3}, {"gone", 5}};
   facts.agents[1].failures = {{"x", 1}, {"y", 4}};
   CHECK(found_in(facts) ==
         lines{"warning members: Failed members: d, e, f, g, h and 2 more.",

@@ -22,8 +22,10 @@ TEST_CASE("a report is bounded and escaped, and a truncated one is rejected") {
   auto bytes = encode_report({"a", "id", {problem("\x1b\n\xff")}});
   CHECK(decode_report(bytes).value_or(agent_report()).problems ==
         std::vector{problem(R"(\x1b \xff)")});
+  const auto older_size = bytes.size() - 5; // without details and observations
   for (std::size_t size = 0; size < bytes.size(); ++size)
-    CHECK_FALSE(decode_report(bytes.substr(0, size)));
+    CHECK(decode_report(bytes.substr(0, size)).has_value() ==
+          (size == older_size));
   std::vector many(report_problems_max, problem(std::string(700, 'x')));
   many.push_back({severity::note, "rare", "", ""});
   CHECK_FALSE(decode_report(encode_report({"a", "id", many})));
@@ -52,8 +54,12 @@ TEST_CASE("a server groups reports and lists the members without one") {
   judge_reports(facts, found);
   judge_coverage(facts, found);
   REQUIRE(found.size() == 4);
-  CHECK(found[0] == finding{severity::error, "job", "Broken on a, b",
-                            "The agent suggests: Fix it."});
+  CHECK(found[0] == finding{severity::error,
+                            "job",
+                            "Broken on a, b",
+                            "The agent suggests: Fix it.",
+                            {},
+                            {"a", "b"}});
 }
 
 TEST_CASE("too many distinct problems still name every node") {

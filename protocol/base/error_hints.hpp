@@ -1,0 +1,18 @@
+#pragma once
+
+// What `doctor` reads from the text of an error. Unlike the predicates of
+// errors.hpp, these only choose the wording of a finding. See errors.cpp.
+
+#include <string>
+#include <string_view>
+
+namespace praetor {
+
+/// The accessor ID in an ACL denial, or an empty string.
+std::string denied_accessor(std::string_view text);
+/// A server's response to an enrolled host.
+bool is_host_revoked(std::string_view text);
+/// For the error of a connection.
+bool mentions_tls(std::string_view text);
+
+} // namespace praetor
