@@ -104,6 +104,23 @@ def gossip_key(binary, home):
     until("they are locked out", lambda: len(roles(server)) == 2, 60)
 
 
+@test("doctor reports a revoked server that still has the gossip key")
+def revoked_member(binary, home):
+    server = Host(binary, "server").start()
+    revoked = server.add("revoked", "server")
+    server.until_voters(2)
+    admin(server, "cluster", "revoke", "revoked").ok()
+    revoked.kill()
+    until("its removal", lambda: "revoked" not in roles(server), 60)
+    key, = read(server, "/v1/operator/keyring?local-only=true")[0]["Keys"]
+    Node(binary, "-node=revoked", "-server", f"-encrypt={key}", config=FAST | {
+        "retry_join": [server.address], "retry_interval": "1s"},
+        data_dir=home).launch()
+    until("a finding", lambda: "not enrolled, as seen on server: revoked"
+          in admin(server, "doctor").out, 60, every=1)
+    equal(nodes(server), {"server"})
+
+
 @test("no restore returns the services or the locks of a revoked host")
 def revoked_client(binary):
     server = Host(binary, "server").start()
