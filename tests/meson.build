@@ -228,7 +228,8 @@ e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
 e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3,
   'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
-e2e_exhaustive = ['gibibyte_snapshot_test', 'model_test', 'noisy_client_test']
+e2e_exhaustive = ['gibibyte_snapshot_test', 'model_test', 'noisy_client_test',
+  'doctor_sweep_test']
 # The files whose tests are all in the extended tier. Other files mark single
 # tests with `extended=True`.
 e2e_extended = e2e_sanitized + [
@@ -248,7 +249,7 @@ e2e_extended = e2e_sanitized + [
   'enrollment_trust_test',
   'migration_joining_test',
   'migration_bridge_test', 'restore_findings_test',
-  'doctor_faults_test', 'false_success_test',
+  'doctor_faults_test', 'doctor_symptoms_test', 'false_success_test',
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
   'migration_fence_test', 'migration_mistakes_test', 'migration_phases_test',
