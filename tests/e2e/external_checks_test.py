@@ -137,6 +137,7 @@ def deregistration(binary):
                                 "DeregisterCriticalServiceAfter": "30s"})
     agent.until_log("deregistered an external service", 2 * SECONDS)
     equal(agent.get("/v1/catalog/node/nas")["Services"], {})
+    contains(agent.cli("doctor").out, "db (0 of 1 remain, was on nas)")
 
 
 @test("the page of an external node shows who checks it", extended=True)

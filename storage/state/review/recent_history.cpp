@@ -1,5 +1,6 @@
 // Compares the present with the last hour of the change history.
 
+#include "protocol/health/external/definition.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/review/review.hpp"
@@ -84,8 +85,15 @@ struct catalog_losses {
   std::map<std::pair<std::string, std::string>, int> check_failures;
 };
 
+// Without a client, only a checker removes an instance from an external node.
+bool is_removed_by_checker(const state& current, const change& removal) {
+  const auto node = current.catalog.node(removal.any<model::service>().node);
+  return node && health::external::is_external(*node) && removal.by &&
+         removal.by->address.empty() && removal.by->accessor.empty();
+}
+
 // `changes` are those of one command.
-void note_losses(const std::vector<change>& changes,
+void note_losses(const state& current, const std::vector<change>& changes,
                  const review_context& context, catalog_losses& losses) {
   std::set<std::string> removed_nodes;
   std::set<std::string> failed_nodes;
@@ -115,6 +123,7 @@ void note_losses(const std::vector<change>& changes,
     }
     const bool has_failed =
         failed_nodes.contains(instance.node) ||
+        is_removed_by_checker(current, update) ||
         context.expired_instances.contains({instance.node, instance.id});
     const bool is_requested = update.by && !update.by->address.empty();
     service.is_settled |=
@@ -142,7 +151,8 @@ catalog_losses find_losses(const state& current,
               {change_kind::node, change_kind::service, change_kind::check},
               [&](const change& update) {
                 if (!command.empty() && command.back().index != update.index)
-                  note_losses(std::exchange(command, {}), context, losses);
+                  note_losses(current, std::exchange(command, {}), context,
+                              losses);
                 if (!update.before || !update.after)
                   command.push_back(update);
                 else if (context.now - update.at < 10 * minute &&
@@ -150,7 +160,7 @@ catalog_losses find_losses(const state& current,
                   ++losses.check_failures[{update.any<model::check>().node,
                                            update.any<model::check>().id}];
               });
-  note_losses(command, context, losses);
+  note_losses(current, command, context, losses);
   return losses;
 }
 
