@@ -268,6 +268,10 @@ bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
   auto& state = self->state;
   auto& outage = state.outage;
   const auto now = state.time->now();
+  // The probe of `check_new_servers` precedes the first request.
+  if (outage.detector.is_active() &&
+      outage.detector.level() == service_level::full)
+    continue_outage_check(self);
   const bool is_unproven = !state.servers.empty() &&
                            outage.cluster.needs_proof() &&
                            now >= state.servers.front().proven_until;
