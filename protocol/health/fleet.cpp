@@ -13,6 +13,9 @@ public:
   void add(const agent_problem& problem, const std::string& node,
            std::uint64_t age_seconds) {
     auto& group = group_of(problem);
+    // A client's own agent knows more about it than the server behind it.
+    if (problem.detail.size() > group.problem.detail.size())
+      group.problem.detail = problem.detail;
     if (problem.seconds > 0)
       group.problem.seconds =
           std::max(group.problem.seconds, problem.seconds + age_seconds);

@@ -23,7 +23,10 @@ constexpr std::uint64_t rejections_min = 10;
 // Busy neighbors must not hide an application that always fails.
 constexpr int steady_periods = 6;
 constexpr std::uint64_t steady_requests = 20;
+// Resolvers try their search domains first, which a few REFUSED are part of.
+constexpr std::uint64_t refused_percent_min = 80;
 constexpr std::size_t period_samples_max = 128;
+constexpr int vanished_names_max = 3;
 
 constexpr std::array<const char*, request_channels> channel_nouns = {
     "HTTP requests", "DNS queries", "gRPC calls", "forwarded requests"};
@@ -48,9 +51,14 @@ constexpr std::array<wording, 4> wordings = {{
      "Correct that client's requests, or the setting that rejects them."},
     {request_outcome::vanished, "lookups",
      "A name that used to resolve has no result on {hosts}",
-     "Restore it or the token's read permission, or update the "
-     "client. For recent changes, run: praetor changes -since=1h"},
+     "Check that it exists, and that the lookup's tag, filter and token still "
+     "match it. If it was removed on purpose, update the client. For recent "
+     "changes, run: praetor changes -since=1h"},
 }};
+
+bool is_dns_refusal(std::string_view sample) {
+  return sample == "REFUSED";
+}
 
 const char* advice_for(const wording& text, std::string_view sample) {
   if (sample.starts_with("status 403"))
@@ -59,7 +67,7 @@ const char* advice_for(const wording& text, std::string_view sample) {
   if (sample.starts_with("status 429"))
     return "Reduce that client's load, or raise the limit. For the busiest "
            "clients, run: praetor operator clients";
-  if (sample == "REFUSED")
+  if (is_dns_refusal(sample))
     return "Send only names in the cluster's domain to the agent, or set "
            "recursors.";
   return text.advice;
@@ -111,18 +119,24 @@ request_window::lasting_share(std::size_t channel, request_outcome outcome,
   using namespace request_rules;
   share sum;
   int affected_periods = 0;
+  std::int64_t earliest = 0;
   std::int64_t latest = 0;
   for (const auto& [number, stored] : periods_) {
     const auto& counts = stored.counts[channel];
     if (auto count = counts[static_cast<std::size_t>(outcome)]; count > 0) {
       sum.affected += count;
-      ++affected_periods;
+      if (affected_periods++ == 0)
+        earliest = number;
       latest = number;
     }
     for (auto count : counts)
       sum.total += sum.affected > 0 ? count : 0;
   }
-  if (affected_periods < lasting_periods ||
+  // A client with a cache may repeat its lookup only a few times a minute.
+  const bool is_rare_lookup = outcome == request_outcome::vanished &&
+                              latest - earliest >= lasting_periods &&
+                              sum.affected == sum.total;
+  if ((affected_periods < lasting_periods && !is_rare_lookup) ||
       now.time_since_epoch() / period_length - latest > quiet_periods ||
       (outcome == request_outcome::rejected && sum.affected < rejections_min))
     return {};
@@ -157,13 +171,25 @@ std::vector<agent_problem> request_window::problems(const std::string& node,
   for (const auto& text : wordings) {
     agent_problem problem{severity::warning, text.check, text.what, ""};
     request_sample sample;
+    std::size_t worst_channel = 0;
+    std::uint64_t most_affected = 0;
     for (std::size_t channel = 0; channel < request_channels; ++channel) {
       auto sum = lasting_share(channel, text.outcome, now);
       if (!sum)
         continue;
-      if (problem.detail.empty())
-        sample = commonest(channel, text.outcome);
+      auto typical = commonest(channel, text.outcome);
       const auto percent = sum->affected * 100 / sum->total;
+      if (is_dns_refusal(typical.cause) && percent < refused_percent_min) {
+        found.push_back({severity::note, text.check,
+                         "Some DNS queries get REFUSED on {hosts}",
+                         advice_for(text, typical.cause)});
+        continue;
+      }
+      if (sum->affected > most_affected) {
+        most_affected = sum->affected;
+        worst_channel = channel;
+        sample = std::move(typical);
+      }
       if (percent >= 50 && text.outcome == request_outcome::failed)
         problem.level = severity::error;
       problem.detail += problem.detail.empty() ? "On " + node + ": " : ", ";
@@ -180,7 +206,25 @@ std::vector<agent_problem> request_window::problems(const std::string& node,
     if (!sample.cause.empty())
       problem.what += ": " + sample.cause;
     problem.advice = advice_for(text, sample.cause);
-    found.push_back(std::move(problem));
+    found.push_back(problem);
+    if (text.outcome != request_outcome::vanished)
+      continue;
+    // Further names count only if they are also missing in the latest periods.
+    auto rest = *this;
+    rest.periods_.erase(
+        rest.periods_.begin(),
+        rest.periods_.lower_bound(now.time_since_epoch() / period_length -
+                                  quiet_periods));
+    problem.detail.clear();
+    for (int names = 1; names < vanished_names_max; ++names) {
+      for (auto& [number, stored] : rest.periods_)
+        std::erase_if(stored.samples, [&](const auto& entry) {
+          return entry.first.cause == problem.subject;
+        });
+      problem.subject = rest.commonest(worst_channel, text.outcome).cause;
+      if (!problem.subject.empty())
+        found.push_back(problem);
+    }
   }
   return found;
 }

@@ -49,7 +49,7 @@ std::string generalize_error(std::string_view text);
 class request_window {
 public:
   void add(const request_tally& tally, instant now);
-  /// At most one problem for each outcome.
+  /// One problem for each outcome, and for each of a few vanished names.
   std::vector<agent_problem> problems(const std::string& node,
                                       instant now) const;
 

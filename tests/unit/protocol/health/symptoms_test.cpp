@@ -46,6 +46,39 @@ TEST_CASE("a small share is a problem only if its requests keep failing") {
   CHECK(traffic().run(20, request_outcome::slow, 10).size() == 1);
 }
 
+TEST_CASE("rare lookups of several vanished names are all reported") {
+  request_tally tally;
+  for (const auto* name : {"a", "b"}) {
+    ++tally.counts[1][static_cast<std::size_t>(request_outcome::vanished)];
+    tally.samples.push_back(
+        {request_channel::dns, request_outcome::vanished, name});
+  }
+  request_window window;
+  window.add(tally, instant(1s));
+  CHECK(window.problems("web1", instant(20s)).empty());
+  window.add(tally, instant(21s));
+  auto problems = window.problems("web1", instant(40s));
+  REQUIRE(problems.size() == 2);
+  CHECK(problems[0].subject + problems[1].subject == "ab");
+}
+
+TEST_CASE("REFUSED is only a note while enough queries succeed") {
+  auto level_with = [](std::uint64_t refused) {
+    request_tally tally;
+    tally.counts[1][0] = 1;
+    tally.counts[1][static_cast<std::size_t>(request_outcome::rejected)] =
+        refused;
+    tally.samples = {
+        {request_channel::dns, request_outcome::rejected, "REFUSED"}};
+    request_window window;
+    for (auto time = 0s; time < 30s; time += 1s)
+      window.add(tally, instant(time));
+    return window.problems("web1", instant(30s)).at(0).level;
+  };
+  CHECK(level_with(3) == severity::note);
+  CHECK(level_with(4) == severity::warning);
+}
+
 TEST_CASE("a reported error has no names and no IDs") {
   CHECK(generalize_error(R"(rpc error making call: no key "a"b")") ==
         R"(no key "...")");
