@@ -118,7 +118,10 @@ result<survivor> read_survivor(const std::string& directory) {
   if (!std::filesystem::exists(directory + "/raft/hard_state.0", ignored) ||
       !std::filesystem::exists(directory + "/lock", ignored))
     return fail(errc::not_found,
-                directory + " is not the data directory of a server");
+                directory + " is not the data directory of a server" +
+                    (std::filesystem::exists(directory, ignored)
+                         ? ""
+                         : ": it does not exist, or is not accessible"));
   auto lock = storage::directory_lock::take(directory);
   if (!lock)
     return lock.failure();

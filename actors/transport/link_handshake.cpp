@@ -161,7 +161,8 @@ status connection::on_secure() {
       !secure_->failure().empty() && verdict != X509_V_OK)
     return fail(errc::denied, "tls: " + secure_->failure() + ": " +
                                   X509_verify_cert_error_string(verdict) +
-                                  "; check ca_file and the peer's cert_file" +
+                                  "; check that the peer has a valid "
+                                  "certificate from this agent's CA" +
                                   clock_hint(verdict));
   if (!secure_->failure().empty())
     return fail(errc::denied, "tls: " + secure_->failure());

@@ -98,7 +98,9 @@ int join(call& c) {
   for (const auto& address : c.arguments()) {
     client::request ask{"PUT", "/v1/agent/join/" + address};
     ask.add_if(wan, "wan", "1");
-    auto done = api->call_ok(ask);
+    auto done = address.find("://") == std::string::npos
+                    ? api->call_ok(ask)
+                    : bad_input("expected HOST or HOST:PORT, without a scheme");
     if (done)
       ++joined;
     else

@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/pki/issue.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/wall_time.hpp"
 
 #include <ctime>
@@ -113,7 +114,11 @@ result<key_pair> read_authority(const std::string& file,
   auto key = client::read_pem(key_file);
   if (!key)
     return fail(errc::io, "Error reading CA key: " + key.failure().text);
-  return parse_key_pair(*certificate, *key);
+  auto pair = parse_key_pair(*certificate, *key);
+  if (!pair)
+    return fail(errc::bad_input, pair.failure().text + " (-ca " + file +
+                                     ", -key " + key_file + ")");
+  return pair;
 }
 
 } // namespace
@@ -206,7 +211,10 @@ int tls_cert_create(call& c) {
   c.say("==> Using " + ca + " and " + ca_key);
   auto made = issue_certificate(w.to_issue(), *authority);
   if (!made)
-    return c.refuse(made.failure().text);
+    return c.refuse(
+        made.failure().text +
+        "\nThe DNS names are: " + join_with(w.to_issue().dns_names, "; ") +
+        "\nThe IP addresses are: " + join_with(w.to_issue().addresses, "; "));
   if (auto expiry = validity_of(*authority->chain.front()).before;
       expiry < std::time(nullptr) + (w.days - 1) * 86'400)
     c.warn("the certificate is valid only until " + format_time(expiry) +

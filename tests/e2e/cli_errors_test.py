@@ -86,6 +86,19 @@ def inputs(binary, home):
             contains(node.cli(*command, file).err, cause)
 
 
+@test("tls, join and recover name their bad input")
+def other_inputs(binary, home):
+    (home / "junk").write_text("junk")
+    with contextlib.chdir(home):
+        run(binary, "tls", "ca", "create").ok()
+        for command, cause in (
+                ("tls cert create -cli -ca=junk", "-ca junk"),
+                ("tls cert create -cli -additional-ipaddress=1.2.3", "1.2.3"),
+                ("join http://127.0.0.1:8301", "without a scheme"),
+                ("recover absent", "does not exist")):
+            contains(run(binary, *command.split()).err, cause)
+
+
 @test("an empty list warns that ACLs may hide its entries")
 def hidden(binary):
     node = Node(binary, config={"acl": {

@@ -167,7 +167,8 @@ result<json::value> bootstrap_of(call& c, const client::client& api,
   if (text_of(*service, "Kind").ends_with("-gateway"))
     from.service = text_of(*service, "Service");
   if (from.service.empty())
-    return fail(errc::bad_input, "service is not a Connect proxy or gateway");
+    return fail(errc::bad_input,
+                "service is not a Connect proxy or gateway: " + how.id);
   if (auto ok = add_agent(api, how, from); !ok)
     return ok.failure();
   auto xds_address =
@@ -308,6 +309,9 @@ int connect_envoy(call& c) {
     return refuse_marked(c, problem);
   if (auto ok = check_version(c, how); !ok)
     return refuse_marked(c, ok.failure().text);
+  // A mistake must not leave a registered gateway behind.
+  if (auto admin = parse_place(how.admin, 0); !admin)
+    return refuse_marked(c, named("-admin-bind", admin.failure()).text);
   if (how.is_mesh_gateway)
     how.gateway.kind = "mesh";
   if (how.id.empty() || !how.gateway.kind.empty()) {

@@ -357,7 +357,8 @@ std::optional<std::string> resolve_host(const std::string& host) {
 result<listening_place> split_place(const std::string& text, int port_min) {
   auto parts = health::split_host_port(text);
   if (!parts)
-    return bad_input("address " + text + ": expected HOST:PORT");
+    return bad_input("address " + text +
+                     ": expected HOST:PORT, with a port up to 65535");
   listening_place out;
   auto* end = parts->port.data() + parts->port.size();
   auto [at, why] = std::from_chars(parts->port.data(), end, out.port);
