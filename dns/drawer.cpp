@@ -147,7 +147,7 @@ bool drawer::is_usable(const model::service_entry& entry,
 }
 
 bool drawer::should_select(std::size_t answers) const {
-  if (is_weighted() || !set_.reach || (set_.filter && set_.filter->rank))
+  if (is_weighted() || (set_.filter && set_.filter->rank))
     return true;
   auto patience =
       set_.reach == model::proximity::anywhere ? 1 : drawn_zones_max;
@@ -227,11 +227,11 @@ const model::service_entry* drawer::next(std::size_t answers) {
   while (!selected_) {
     if (order_.drawn() == entries.size())
       return nullptr;
-    if (should_select(answers)) {
+    if (const auto reach = set_.reach; !reach || should_select(answers)) {
       selected_ = select();
       order_ = lazy_shuffle(selected_->candidates.size());
     } else if (auto& entry = entries[order_.draw(entries.size(), chance_)];
-               is_usable(entry, *set_.reach)) {
+               is_usable(entry, *reach)) {
       return &entry;
     }
   }

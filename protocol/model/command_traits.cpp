@@ -136,7 +136,7 @@ status mesh_gate(command& proposed, feature_set enabled) {
     return fail(errc::unavailable,
                 "PrioritizeByLocality and MinHealthyPercent require the "
                 "discovery-rules feature (see 'praetor operator features'): "
-                "upgrade all servers first");
+                "upgrade all servers, and wait for its gate to open");
   if (enabled.allows(feature_id::current_api))
     return {};
   auto ok = adapt_to_older_servers(*change);

@@ -108,6 +108,9 @@ def until_served(site, names):
 def floor(binary, home):
     site = populated(binary, home, f"{A} {B}")
     site.define("service-defaults", "api", MinHealthyPercent=50)
+    contains(site.server.http("PUT", "/v1/config", {
+        "Kind": "service-defaults", "Name": "*", "MinHealthyPercent": 50},
+        AS_ROOT).text, "not a wildcard")
     site.server.http("POST", "/v1/query", {"Name": "q", "Service": {
         "Service": "api", "OnlyPassing": True}}, headers=AS_ROOT).ok()
     site.server.put("/v1/session/create", {

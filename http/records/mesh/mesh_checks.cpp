@@ -4,6 +4,7 @@
 #include "http/records/entries/proxy_values.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/xds/jwt/requirement.hpp"
+#include "protocol/model/discovery/rules.hpp"
 
 namespace praetor::http {
 namespace {
@@ -21,6 +22,9 @@ status rejected_if(std::string fault) {
 status validate_entry(const model::config_entry& entry) {
   if (auto ok = check_entry(entry); !ok)
     return ok;
+  if (entry.name == "*" && floor_percent(&entry) > 0)
+    return bad_input("MinHealthyPercent: set it for each service, because the "
+                     "name \"*\" is not a wildcard");
   auto validate = []<class Body>(const Body& body) {
     if constexpr (is_kind_among<Body, model::terminating_gateway,
                                 model::exported_services>)

@@ -42,6 +42,7 @@ public:
 private:
   void on_change(const model::config_entry* old,
                  const model::config_entry* next) {
+    PRAETOR_ASSERT(old != nullptr || next != nullptr);
     const auto& entry = next != nullptr ? *next : *old;
     if (floor_percent(old) != floor_percent(next))
       floors().set_percent(on_.catalog, entry.name, floor_percent(next), at_);
