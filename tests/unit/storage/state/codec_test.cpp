@@ -89,7 +89,7 @@ TEST_CASE("commands lead to the same state with every compiler") {
   }
   INFO(
       "this changes with the format, and with the commands of state_world.cpp");
-  CHECK(fnv1a(states) == 1943139135819661641U);
+  CHECK(fnv1a(states) == 16749033024633707769U);
 }
 
 TEST_CASE("an empty state is empty again") {

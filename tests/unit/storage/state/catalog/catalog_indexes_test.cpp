@@ -76,7 +76,9 @@ void check_lookups(const catalog_table& catalog) {
   std::map<std::string, std::vector<catalog_table::service_ptr>> groups;
   std::set<std::string> names;
   std::optional<modify_index> oldest;
-  for (const auto& [node, service, checks] : all_entries(catalog)) {
+  for (const auto& entry : all_entries(catalog)) {
+    const auto [node, service, checks] =
+        std::tie(entry.node, entry.service, entry.checks);
     groups[service->kind].push_back(service);
     names.insert(model::fold(service->name));
     if (service->address.starts_with("127"))
