@@ -106,17 +106,16 @@ std::set<std::string> floor_table::holding_services() const {
   return names;
 }
 
-std::vector<floor_table::service_ptr>
-floor_table::overdue(modify_index upto) const {
-  std::vector<service_ptr> found;
+std::vector<std::string> floor_table::overdue(modify_index upto) const {
+  std::vector<std::string> found;
   failing_since_.each("", [&](const std::string& key, modify_index since) {
     if (since > upto)
       return true;
     auto failing = members_.get(key);
-    if (failing.health == standing::host_down ||
+    if (failing.health >= standing::host_down ||
         (failing.health == standing::critical &&
          pools_.get(floor_pool_key(*failing.instance)).held.empty()))
-      found.push_back(failing.instance);
+      found.push_back(key);
     return true;
   });
   return found;
@@ -158,6 +157,8 @@ void floor_table::set_held(pool& group, const std::string& key, bool is_held,
 
 void floor_table::count(const std::string& key, standing health,
                         modify_index since) {
+  if (health != standing::passing)
+    failing_since_.put(key, since);
   if (health == standing::uncounted)
     return;
   auto& added = members_.edit(key);
@@ -165,18 +166,18 @@ void floor_table::count(const std::string& key, standing health,
   added.health = health;
   auto name = floor_pool_key(*added.instance);
   unsettled_.insert(name);
-  if (health == standing::passing) {
+  if (health == standing::passing)
     ++pools_.edit(name).passing;
-  } else {
-    failing_since_.put(key, since);
+  else
     pools_.edit(name).waiting.put(rank_of(key), key);
-  }
 }
 
 void floor_table::uncount(const std::string& key, modify_index at) {
   auto old = members_.get(key);
-  if (old.health == standing::uncounted)
+  if (old.health == standing::uncounted) {
+    failing_since_.erase(key);
     return;
+  }
   auto name = floor_pool_key(*old.instance);
   unsettled_.insert(name);
   auto& group = pools_.edit(name);
@@ -190,6 +191,15 @@ void floor_table::uncount(const std::string& key, modify_index at) {
   members_.edit(key).health = standing::uncounted;
 }
 
+// An agent that restarts during an incident leaves, which deregisters its
+// instances, and they return before their checks can pass.
+void floor_table::withdraw(const std::string& key, modify_index at) {
+  const bool was_failing = failing_since_.find(key) != nullptr;
+  uncount(key, at);
+  if (was_failing)
+    failing_since_.put(key, at);
+}
+
 void floor_table::review(const catalog_table& catalog,
                          const model::service& instance, modify_index at) {
   auto key = floor_member_key(instance);
@@ -198,7 +208,7 @@ void floor_table::review(const catalog_table& catalog,
   if (auto known = members_.get(key).instance;
       known &&
       (!is_covered || floor_pool_key(*known) != floor_pool_key(*current))) {
-    uncount(key, at);
+    withdraw(key, at);
     changes_.erase(index_key(members_.get(key).changed) + key);
     members_.erase(key);
   }
@@ -207,10 +217,15 @@ void floor_table::review(const catalog_table& catalog,
   members_.edit(key).instance = current;
   auto before = members_.get(key).health;
   auto health = standing_of(catalog, current);
-  // An instance begins to count only while it is healthy.
+  // A new instance begins to count only while it is healthy.
   if (health == before ||
-      (before == standing::uncounted && health >= standing::critical))
+      (before == standing::uncounted && health >= standing::critical &&
+       failing_since_.find(key) == nullptr))
     return;
+  if (health == standing::uncounted) {
+    withdraw(key, at);
+    return;
+  }
   const bool has_host_returned =
       before == standing::host_down && health == standing::critical;
   auto since = has_host_returned ? failing_since_.get(key) : at;
@@ -233,11 +248,34 @@ void floor_table::set_percent(const catalog_table& catalog,
       review(catalog, *instance, at);
 }
 
+// A check that has not changed since its registration has never passed.
+void floor_table::adopt_failures(const catalog_table& catalog,
+                                 const std::string& service) {
+  const auto pools_before = pools_;
+  for (const auto& list :
+       {catalog.instances(service), catalog.connect_instances(service)})
+    for (const auto& instance : list) {
+      auto key = floor_member_key(*instance);
+      if (!model::equal_folded(connect_target(*instance), service) ||
+          pools_before.get(floor_pool_key(*instance)).counts().counted > 0 ||
+          members_.get(key).health != standing::uncounted ||
+          standing_of(catalog, instance) != standing::critical)
+        continue;
+      modify_index since = 0;
+      for (const auto& check : catalog.entry_of(instance).checks)
+        if (check->status == model::check_status::critical &&
+            check->modified > check->created)
+          since = std::max(since, check->modified);
+      if (since > 0)
+        count(key, standing::critical, since);
+    }
+}
+
 void floor_table::expire(const model::floor_expire& command, modify_index at) {
-  for (const auto& instance : overdue(command.upto)) {
-    auto key = floor_member_key(*instance);
+  for (const auto& key : overdue(command.upto)) {
+    if (members_.get(key).health != standing::uncounted)
+      note_change(key, at); // the counts of its service change
     uncount(key, at);
-    note_change(key, at); // the counts of its service have changed
   }
 }
 
@@ -274,10 +312,12 @@ floor_table::load(const state& from,
     if (auto percent = floor_percent(entry.get()); percent > 0)
       table->set_percent(from.catalog, entry->name, percent, at);
   failing_since.each("", [&](const std::string& key, modify_index since) {
-    if (auto instance = table->members_.get(key).instance) {
-      table->uncount(key, at);
-      table->count(key, standing_of(from.catalog, instance), since);
-    }
+    auto instance = table->members_.get(key).instance;
+    table->uncount(key, at);
+    table->count(key,
+                 instance ? standing_of(from.catalog, instance)
+                          : standing::uncounted,
+                 since);
     return true;
   });
   table->settle(at);

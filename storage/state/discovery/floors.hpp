@@ -24,8 +24,8 @@ public:
   model::floor_status status_of(std::string_view service) const;
   /// The folded names of the services whose floor holds instances.
   std::set<std::string> holding_services() const;
-  /// The instances that `model::floor_expire` would stop counting.
-  std::vector<service_ptr> overdue(modify_index upto) const;
+  /// The keys of the failures that `model::floor_expire` would forget.
+  std::vector<std::string> overdue(modify_index upto) const;
 
   /// Visits the instances that were held or released after `since`, until the
   /// visitor returns false. Changes up to `loaded_at` are unknown.
@@ -37,6 +37,9 @@ public:
   // -- changes, which `settle` must follow ------------------------------------
   void set_percent(const catalog_table& catalog, const std::string& service,
                    int percent, modify_index at);
+  /// For a new floor: if no instance is healthy, counts those that may have
+  /// been.
+  void adopt_failures(const catalog_table& catalog, const std::string& service);
   /// Reads an instance from the catalog again. It need not exist any more.
   void review(const catalog_table& catalog, const model::service& instance,
               modify_index at);
@@ -82,16 +85,19 @@ private:
   std::string rank_of(const std::string& key) const;
   void count(const std::string& key, standing health, modify_index since);
   void uncount(const std::string& key, modify_index at);
+  void withdraw(const std::string& key, modify_index at);
   void set_held(pool& group, const std::string& key, bool is_held,
                 modify_index at);
   void note_change(const std::string& key, modify_index at);
 
-  radix_tree<int> percents_;               // by folded service name
-  radix_tree<member> members_;             // by folded node and ID
-  radix_tree<modify_index> failing_since_; // of the counted members that fail
-  radix_tree<pool> pools_;                 // by kind and folded service name
-  radix_tree<std::string> changes_;        // by index, and key of the member
-  std::set<std::string> unsettled_;        // keys of pools
+  radix_tree<int> percents_;        // by folded service name
+  radix_tree<member> members_;      // by folded node and ID
+  radix_tree<pool> pools_;          // by kind and folded service name
+  radix_tree<std::string> changes_; // by index, and key of the member
+  std::set<std::string> unsettled_; // keys of pools
+  /// Of the counted members that fail, and of those that failed when they were
+  /// deregistered or put into maintenance. These count again if they return.
+  radix_tree<modify_index> failing_since_;
   modify_index loaded_at_ = 0;
 };
 

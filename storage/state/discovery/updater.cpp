@@ -48,6 +48,8 @@ private:
       floors().set_percent(on_.catalog, entry.name, floor_percent(next), at_);
     else if (locality_mode(old) == locality_mode(next))
       return;
+    if (floor_percent(old) == 0 && floor_percent(next) > 0)
+      floors().adopt_failures(on_.catalog, entry.name);
     if (kind_of(entry) == model::entry_kind::proxy_defaults) {
       touch(on_.catalog.service_records().values(""));
     } else {
