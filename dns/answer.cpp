@@ -90,8 +90,8 @@ bool catalogue_view::has_datacenter(std::string_view) const {
   return false;
 }
 
-std::optional<model::proximity> catalogue_view::reach(std::string_view,
-                                                      const settings&) const {
+std::optional<model::proximity>
+catalogue_view::reach(const model::instance_subset&, const settings&) const {
   return std::nullopt;
 }
 

@@ -74,6 +74,7 @@ using service_entries = std::vector<model::service_entry>;
 struct instance_filter {
   /// Filters with the same key must give the same results.
   std::string key;
+  /// That of `catalogue_view::visibility` may be copied to outlive the query.
   std::function<bool(const model::service_entry&)> admits;
   /// Lower ranks come first; never NaN. Empty: all instances rank the same.
   std::function<float(const model::service_entry&)> rank = {};
@@ -93,10 +94,10 @@ public:
   /// All instances, whatever their health; null or empty when unknown.
   virtual std::shared_ptr<const service_entries>
   service(std::string_view name) const = 0;
-  /// How far a caller is sent among all instances that `service` has just
-  /// returned. Nothing: the view does not count them.
-  virtual std::optional<model::proximity> reach(std::string_view name,
-                                                const settings& rules) const;
+  /// How far a caller is sent among a subset of the instances that the last
+  /// lookup has returned. Nothing: the view does not count them.
+  virtual std::optional<model::proximity>
+  reach(const model::instance_subset& subset, const settings& rules) const;
   /// The proxies and Connect-native instances of the service.
   virtual std::shared_ptr<const service_entries>
   connect(std::string_view name) const = 0;

@@ -69,12 +69,25 @@ bool has_tag_below(const model::service& service, std::string_view labels,
   return false;
 }
 
+bool has_tags(const model::service& service, std::string_view labels,
+              bool multiple_tags) {
+  return has_tag(service, labels) ||
+         (multiple_tags && has_all_tags(service, labels));
+}
+
 bool matches_tags(const model::service& service, const instance_set& set,
                   bool multiple_tags) {
   if (set.is_tag_partial)
     return has_tag_below(service, set.tag, multiple_tags);
-  return has_tag(service, set.tag) ||
-         (multiple_tags && has_all_tags(service, set.tag));
+  return has_tags(service, set.tag, multiple_tags);
+}
+
+std::optional<int> port_with_name(const model::service& service,
+                                  std::string_view name) {
+  for (const auto& port : service.later_json.decode().ports)
+    if (equals_ignoring_case(port.name, name))
+      return port.number;
+  return std::nullopt;
 }
 
 } // namespace
@@ -109,10 +122,31 @@ std::optional<int> srv_port(const model::service& service,
                             const instance_set& set) {
   if (set.port_name.empty())
     return port_of(service, set.from.use_wan);
-  for (const auto& port : service.later_json.decode().ports)
-    if (equals_ignoring_case(port.name, set.port_name))
-      return port.number;
-  return std::nullopt;
+  return port_with_name(service, set.port_name);
+}
+
+model::instance_subset subset_of(const instance_set& set,
+                                 const pursuit& question,
+                                 const settings& rules) {
+  std::string port(question.type == type::srv ? set.port_name : "");
+  if (set.tag.empty() && port.empty() && !set.filter)
+    return {};
+  std::string key;
+  byte_writer fields(key);
+  fields.bytes(set.tag);
+  fields.bytes(port);
+  fields.boolean(rules.multiple_tags);
+  if (set.filter)
+    fields.bytes(set.filter->key);
+  auto contains = [tag = std::string(set.tag), port = std::move(port),
+                   multiple_tags = rules.multiple_tags,
+                   admits = set.filter ? set.filter->admits : nullptr](
+                      const model::service_entry& entry) {
+    return (tag.empty() || has_tags(*entry.service, tag, multiple_tags)) &&
+           (port.empty() || port_with_name(*entry.service, port)) &&
+           (!admits || admits(entry));
+  };
+  return {std::move(key), std::move(contains)};
 }
 
 bool drawer::matches(const model::service_entry& entry) const {
@@ -124,9 +158,9 @@ bool drawer::matches(const model::service_entry& entry) const {
 
 model::proximity drawer::count_reach() const {
   model::zone_census census;
+  auto subset = subset_of(set_, question_, rules_);
   for (const auto& entry : *set_.entries)
-    if (matches(entry) &&
-        (question_.type != type::srv || srv_port(*entry.service, set_)))
+    if (subset.key.empty() || subset.contains(entry))
       census.add(entry);
   return census.reach(rules_.location, rules_.only_passing);
 }

@@ -33,6 +33,11 @@ private:
 std::optional<int> srv_port(const model::service& service,
                             const instance_set& set);
 
+/// The instances that count when a query prefers a zone.
+model::instance_subset subset_of(const instance_set& set,
+                                 const pursuit& question,
+                                 const settings& rules);
+
 class drawer {
 public:
   /// Removes the candidates that add nothing to the response.

@@ -1,6 +1,7 @@
 // Looks up the names in our zones. instances.cpp selects among the instances of
 // a service.
 
+#include "dns/drawer.hpp"
 #include "dns/recursion.hpp"
 #include "dns/responder.hpp"
 
@@ -152,15 +153,13 @@ void responder::look_up_service(const asked& what, const pursuit& asking,
     set.selections = view->selections();
     set.port_name = what.port_name;
     if (entries->front().location && !rules_.location.empty() &&
-        is_local(what.datacenter)) {
-      const bool wants_all = what.what == asked::kind::service && !set.filter &&
-                             set.tag.empty() && set.port_name.empty();
-      set.reach = wants_all ? view->reach(what.name, rules_) : std::nullopt;
-    }
+        is_local(what.datacenter))
+      set.reach = view->reach(subset_of(set, asking, rules_), rules_);
     if (what.lacks_type ? has_instance(set, asking)
                         : add_instances(set, asking, out))
       return;
     set.is_tag_partial = true;
+    set.reach = model::proximity::anywhere;
     if (!set.tag.empty() && has_instance(set, asking))
       return;
   }

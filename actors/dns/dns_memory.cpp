@@ -110,10 +110,12 @@ dns_memory::instances(const storage::state& state, std::string_view name,
                       std::string_view peer, dns_list kind) {
   auto key = dns_list_key(kind, peer, name);
   if (auto cached = services_.find(key); cached != services_.end()) {
-    if (refresh(state, cached->second))
-      return cached->second.entries;
+    last_read_ = &cached->second;
+    if (refresh(state, *last_read_))
+      return last_read_->entries;
     services_.erase(cached);
   }
+  last_read_ = nullptr;
   cached_service list{
       {std::string(name), std::string(peer), kind == dns_list::proxies}, kind};
   auto entries = build_dns_list(state, kind, list.source);
@@ -128,16 +130,18 @@ dns_memory::instances(const storage::state& state, std::string_view name,
     services_.erase(services_.begin());
   if (services_.empty() || services_.size() >= next_sweep_size_)
     drop_outdated(state);
-  return services_.emplace(std::move(key), std::move(list))
-      .first->second.entries;
+  last_read_ =
+      &services_.emplace(std::move(key), std::move(list)).first->second;
+  return last_read_->entries;
 }
 
 std::optional<model::proximity>
-dns_memory::reach(std::string_view name, const dns::settings& rules) const {
-  auto cached = services_.find(dns_list_key(dns_list::instances, {}, name));
-  if (cached == services_.end())
+dns_memory::reach(const model::instance_subset& subset,
+                  const dns::settings& rules) {
+  if (last_read_ == nullptr)
     return std::nullopt;
-  return cached->second.zones.reach(rules.location, rules.only_passing);
+  return last_read_->zones.reach(*last_read_->entries, subset, rules.location,
+                                 rules.only_passing);
 }
 
 model::node_list dns_memory::nodes_below(const storage::state& state,

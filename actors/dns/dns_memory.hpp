@@ -37,8 +37,8 @@ public:
   instances(const storage::state& state, std::string_view service,
             std::string_view peer = {}, dns_list kind = dns_list::instances);
   /// See `dns::catalogue_view::reach`.
-  std::optional<model::proximity> reach(std::string_view name,
-                                        const dns::settings& rules) const;
+  std::optional<model::proximity> reach(const model::instance_subset& subset,
+                                        const dns::settings& rules);
   /// The nodes whose names end with a dot and `name`.
   model::node_list nodes_below(const storage::state& state,
                                std::string_view peer, std::string_view name);
@@ -52,7 +52,7 @@ private:
     modify_index changed = 0;
     modify_index checked = 0; // the newest state that `entries` matched
     std::shared_ptr<dns::service_entries> entries = {};
-    model::zone_census zones = {};
+    model::subset_censuses zones = {};
   };
 
   /// The records with a dot in their name, so that a lookup of an unknown name
@@ -72,6 +72,7 @@ private:
   std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
   std::unordered_map<std::string, cached_service> services_;
+  cached_service* last_read_ = nullptr; // by `instances`
   dotted_records<model::node_list> dotted_nodes_;
   dotted_records<model::prepared_list> dotted_queries_;
   dns::selection_cache selections_;

@@ -12,7 +12,7 @@ permitted_view::permitted_view(const dns::catalogue_view& all,
       who_->allows_reading_all(model::resource::service))
     return;
   visible_ = {std::to_string(who_->id()),
-              [token = who_.get()](const model::service_entry& entry) {
+              [token = who_](const model::service_entry& entry) {
                 return may_see(*token, entry);
               }};
 }

@@ -36,8 +36,9 @@ public:
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;
   std::optional<model::proximity>
-  reach(std::string_view name, const dns::settings& rules) const override {
-    return all_.reach(name, rules);
+  reach(const model::instance_subset& subset,
+        const dns::settings& rules) const override {
+    return all_.reach(subset, rules);
   }
   const dns::instance_filter* visibility() const override {
     return visible_ ? &*visible_ : nullptr;

@@ -46,8 +46,9 @@ public:
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;
   std::optional<model::proximity>
-  reach(std::string_view name, const dns::settings& rules) const override {
-    return memory_.reach(name, rules);
+  reach(const model::instance_subset& subset,
+        const dns::settings& rules) const override {
+    return memory_.reach(subset, rules);
   }
   dns::selection_cache* selections() const override {
     return &memory_.selections();

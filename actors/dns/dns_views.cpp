@@ -37,8 +37,9 @@ public:
     return entries("/v1/health/service/", name);
   }
   std::optional<model::proximity>
-  reach(std::string_view /*name*/, const dns::settings& rules) const override {
-    return last_read_ ? last_read_->reach(rules) : std::nullopt;
+  reach(const model::instance_subset& subset,
+        const dns::settings& rules) const override {
+    return last_read_ ? last_read_->reach(subset, rules) : std::nullopt;
   }
   dns_entries_ptr connect(std::string_view name) const override {
     return entries("/v1/health/connect/", name);

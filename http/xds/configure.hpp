@@ -18,6 +18,7 @@ struct endpoint_source {
   std::string query;
   bool only_passing = false;
   model::locality caller = {};
+  bool is_proxyless = false;
   bool operator==(const endpoint_source&) const = default;
 };
 using endpoint_sources = std::map<std::string, endpoint_source>; // by cluster

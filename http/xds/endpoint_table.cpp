@@ -1,7 +1,9 @@
 #include "http/xds/endpoint_table.hpp"
 
+#include "http/xds/grpc_clusters.hpp"
 #include "http/xds/mesh.hpp"
 #include "http/xds/parts.hpp"
+#include "protocol/base/ip_address.hpp"
 
 #include <algorithm>
 
@@ -26,7 +28,7 @@ void endpoint_table::update(const model::record_set_ptr& records) {
         insert(find(*added), *added);
     });
   if (!is_reusable || changes > changes_max) {
-    *this = endpoint_table(only_passing_);
+    *this = endpoint_table(only_passing_, is_proxyless_);
     for (const auto& endpoint : list_endpoints(*records, only_passing_, false))
       insert({rows_[endpoint.location].end(),
               encoded_.endpoints[endpoint.location].size()},
@@ -45,12 +47,14 @@ endpoint_table::position endpoint_table::find(const instance& endpoint) {
 }
 
 void endpoint_table::insert(position where, const instance& endpoint) {
-  auto field = endpoint_field(endpoint);
+  auto field = !is_proxyless_ || serves_grpc(endpoint)
+                   ? endpoint_field(endpoint)
+                   : protobuf::message();
   encoded_.endpoints[endpoint.location].insert(where.offset, field.bytes());
   encoded_.census.add(endpoint.location, counts_of(endpoint));
   rows_[endpoint.location].insert(
       where.at, {std::make_unique<instance>(endpoint), field.bytes().size()});
-  special_ += is_plain_endpoint(endpoint) ? 0 : 1;
+  count_special(endpoint, 1);
 }
 
 void endpoint_table::erase(const instance& endpoint) {
@@ -66,7 +70,25 @@ void endpoint_table::erase(const instance& endpoint) {
     rows_.erase(zone);
     encoded_.endpoints.erase(zone);
   }
-  special_ -= is_plain_endpoint(endpoint) ? 0 : 1;
+  count_special(endpoint, -1);
+}
+
+void endpoint_table::count_special(const instance& endpoint, int change) {
+  if (!is_proxyless_) {
+    special_ += is_plain_endpoint(endpoint) ? 0 : change;
+  } else if (serves_grpc(endpoint)) {
+    auto ip = parse_ip_address(endpoint.address);
+    auto socket =
+        socket_uses_.try_emplace({endpoint.address, endpoint.port}).first;
+    auto& uses = socket->second;
+    const bool is_duplicate = std::min(uses, uses + change) > 0;
+    if (is_duplicate || !ip ||
+        format_address(ip->unmapped()) != endpoint.address)
+      special_ += change;
+    uses += change;
+    if (uses == 0)
+      socket_uses_.erase(socket);
+  }
 }
 
 } // namespace praetor::http::xds

@@ -6,9 +6,10 @@
 namespace praetor::http::xds {
 namespace {
 
-// The keys for `answer::as`. Those of mesh.cpp are not negative.
-constexpr int as_all_endpoints = -1;
-constexpr int as_passing_endpoints = -2;
+// The position in `endpoint_tables::by_form`.
+unsigned endpoint_form(const endpoint_source& source) {
+  return (source.only_passing ? 1U : 0U) + (source.is_proxyless ? 2U : 0U);
+}
 
 struct shared_endpoints {
   encoded_zones zones;
@@ -17,14 +18,14 @@ struct shared_endpoints {
 };
 
 result<shared_endpoints> encode_endpoints(const answer& response,
-                                          bool only_passing) {
+                                          const endpoint_source& source) {
   if (const auto& records = response.records()) {
-    auto& table =
-        only_passing ? response.tables().passing : response.tables().all;
+    auto& table = response.tables().by_form.at(endpoint_form(source));
     table.update(records);
     if (table.is_plain())
       return shared_endpoints{table.encoded()};
-  } else if (auto all = read_instances(response.body(), only_passing, false);
+  } else if (auto all =
+                 read_instances(response.body(), source.only_passing, false);
              all && are_plain_endpoints(*all)) {
     shared_endpoints shared;
     for (const auto& endpoint : *all) {
@@ -38,10 +39,13 @@ result<shared_endpoints> encode_endpoints(const answer& response,
 }
 
 const shared_endpoints* shared_endpoints_of(const answer& response,
-                                            bool only_passing) {
+                                            const endpoint_source& source) {
+  if (source.is_proxyless && !response.records())
+    return nullptr;
+  // The keys of mesh.cpp are not negative.
   return response.derive<shared_endpoints>(
-      only_passing ? as_passing_endpoints : as_all_endpoints,
-      [&] { return encode_endpoints(response, only_passing); });
+      -1 - static_cast<int>(endpoint_form(source)),
+      [&] { return encode_endpoints(response, source); });
 }
 
 } // namespace
@@ -54,7 +58,7 @@ with_updated_endpoints(const resource_set& current,
   for (const auto& [cluster, source] : sources) {
     if (source.query != query)
       continue;
-    const auto* shared = shared_endpoints_of(response, source.only_passing);
+    const auto* shared = shared_endpoints_of(response, source);
     if (!shared)
       return nullptr;
     auto& encoded = shared->encoded[source.caller][cluster];

@@ -36,9 +36,7 @@ usable_grpc_targets(const std::vector<const instances*>& targets) {
       auto ip = parse_ip_address(endpoint.address);
       if (ip)
         endpoint.address = format_address(ip->unmapped());
-      bool is_tcp = endpoint.port != 0 && !endpoint.address.empty() &&
-                    !endpoint.address.starts_with('/');
-      if (is_tcp && endpoint.is_healthy && !endpoint.is_unproven &&
+      if (serves_grpc(endpoint) &&
           seen.emplace(endpoint.address, endpoint.port).second)
         (ip ? target.with_ip : target.with_host_name).push_back(endpoint);
     }
@@ -79,6 +77,12 @@ struct grpc_cluster_writer {
 };
 
 } // namespace
+
+bool serves_grpc(const instance& endpoint) {
+  return endpoint.port != 0 && !endpoint.address.empty() &&
+         !endpoint.address.starts_with('/') && endpoint.is_healthy &&
+         !endpoint.is_unproven;
+}
 
 std::string add_grpc_cluster(resource_set& resources, const std::string& name,
                              const std::vector<const instances*>& targets,

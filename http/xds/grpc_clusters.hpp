@@ -8,6 +8,9 @@
 
 namespace praetor::http::xds {
 
+/// Whether the instance is healthy and has a TCP port.
+bool serves_grpc(const instance& endpoint);
+
 /// `targets` are in failover order, and `balancer` is the resolver's
 /// `LoadBalancer`. Returns the name that routes have to use.
 std::string add_grpc_cluster(resource_set& resources, const std::string& name,

@@ -199,8 +199,10 @@ const instances& mesh::proxies_of(const model::chain_target& where) {
   return health("/v1/health/connect/", where);
 }
 
-std::string mesh::mark_endpoints_only(const model::chain_target& where) {
-  auto query = health_question("/v1/health/connect/", where);
+std::string mesh::mark_endpoints_only(const model::chain_target& where,
+                                      bool is_proxyless) {
+  auto query = health_question(
+      is_proxyless ? "/v1/health/service/" : "/v1/health/connect/", where);
   known_.mark_endpoints_only(query);
   return query;
 }

@@ -135,9 +135,11 @@ public:
   const instances& proxies_of(const model::chain_target& where);
   const instances& instances_of(const model::chain_target& where);
   const instances& gateways_of(const std::string& datacenter);
-  /// Notes that one call of `proxies_of` has returned plain endpoints, and that
-  /// any others would have led to the same plan. Returns the query.
-  std::string mark_endpoints_only(const model::chain_target& where);
+  /// Notes that one call of `proxies_of`, or of `instances_of` for a proxyless
+  /// client, has returned plain endpoints, and that any others would have led
+  /// to the same plan. Returns the query.
+  std::string mark_endpoints_only(const model::chain_target& where,
+                                  bool is_proxyless = false);
 
   /// `own` are the proxy's settings.
   upstream upstream_of(const model::upstream& definition,

@@ -64,6 +64,13 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
           add_grpc_cluster(out.resources, first.name,
                            zone_priorities(places, all.site.location).lists(),
                            or_empty(resolver_of(all, first).load_balancer));
+      const bool is_aggregate =
+          routed.targets.at(end->target).name != first.name;
+      if (!is_aggregate && end->failover.empty() && first.peer.empty() &&
+          first.datacenter == all.site.datacenter)
+        out.sources[first.name] = {all.mark_endpoints_only(first, true),
+                                   first.how.only_passing, all.site.location,
+                                   true};
     }
     add(kind::listener, name,
         listener_for(name, upstream_routes(all, routed, by->protocol)));

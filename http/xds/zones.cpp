@@ -46,11 +46,14 @@ zone_priorities::zone_priorities(const std::vector<const instances*>& targets,
 std::vector<std::string>
 encoded_zones::priorities(const model::locality& caller) const {
   auto reach = census.reach(caller);
-  std::vector<std::string> parts(model::proximity_count);
-  for (const auto& [zone, encoded] : endpoints)
-    parts.at(priority_of(proximity_of(zone, caller), reach)) += encoded;
   // Priorities must have no gaps, and a cluster without endpoints has one.
-  parts.erase(std::remove(parts.begin() + 1, parts.end(), ""), parts.end());
+  std::map<std::uint8_t, std::string> by_priority{{0, ""}};
+  for (const auto& [zone, encoded] : endpoints)
+    by_priority[priority_of(proximity_of(zone, caller), reach)] += encoded;
+  std::vector<std::string> parts;
+  parts.reserve(by_priority.size());
+  for (auto& [priority, part] : by_priority)
+    parts.push_back(std::move(part));
   return parts;
 }
 

@@ -172,6 +172,32 @@ def durable_floor(binary, home):
     until_served(site, "a2 b1")
 
 
+@test("an agent that leaves during an incident returns inside the floor")
+def leaving_agent(binary, home):
+    site = populated(binary, home, "c1")
+    site.define("service-defaults", "api", MinHealthyPercent=50)
+    site.report("critical", "c1")
+    agent = site.agents["c"]
+    agent.cli("leave", f"-token={ROOT}")
+    until_served(site, "")
+    agent.stop()
+    agent.start()
+    until_served(site, "c1")
+
+
+@test("a tag of a large service prefers the zone while its instances change")
+def large_tag(binary, home):
+    site = Site(binary, home)
+    site.define("service-resolver", "api", **FAILOVER)
+    for name in (f"{zone}{digit}" for zone in "ab" for digit in range(1, 10)):
+        site.register(name, Tags=["new"] if name[1] in "123" else [])
+    for status, expected in (("passing", A), ("critical", f"a3 {B}"),
+                             ("passing", A)):
+        site.report(status, "a1 a2")
+        site.until_dns("a", expected, "new.api")
+        site.until_dns("b", B, "new.api")
+
+
 @test("automatic deregistration pauses while the floor holds", extended=True)
 def deregistration(binary, home):
     site = Site(binary, home)

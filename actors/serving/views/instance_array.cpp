@@ -38,11 +38,12 @@ instance_array::entries_of(const model::record_set_ptr& records) {
 
 std::optional<model::proximity>
 instance_array::reach(const model::record_set_ptr& records,
+                      const model::instance_subset& subset,
                       const dns::settings& rules) {
   const std::scoped_lock lock(mutex_);
-  if (version_ != records)
+  if (!entries_ || version_ != records)
     return std::nullopt;
-  return zones_.reach(rules.location, rules.only_passing);
+  return zones_.reach(*entries_, subset, rules.location, rules.only_passing);
 }
 
 void instance_array::count_version() {

@@ -15,6 +15,7 @@ public:
   entries_of(const model::record_set_ptr& records);
   /// Nothing unless the array has this version of the records.
   std::optional<model::proximity> reach(const model::record_set_ptr& records,
+                                        const model::instance_subset& subset,
                                         const dns::settings& rules);
   /// Frees an array that has not been used for many versions, because it
   /// retains their replaced records.
@@ -27,7 +28,7 @@ private:
   std::mutex mutex_;
   model::record_set_ptr version_;
   std::size_t unused_versions_ = 0;
-  model::zone_census zones_;
+  model::subset_censuses zones_;
   std::shared_ptr<dns::service_entries> entries_;
   std::vector<model::listed_record_ptr> records_; // parallel to `entries_`
 };

@@ -5,9 +5,20 @@
 #include "actors/serving/execution.hpp"
 #include "http/pattern.hpp"
 #include "http/records/render_records.hpp"
+#include "storage/state/discovery/entries.hpp"
 #include "storage/state/read_cost.hpp"
 
 namespace praetor::actors {
+namespace {
+
+// All agents of a zone share the list of a query with `?near=_zone`.
+std::string zone_list_key(http::read_action action,
+                          const model::locality& caller) {
+  action.query.near = storage::record_key({caller.region, caller.zone});
+  return query_key(action);
+}
+
+} // namespace
 
 std::size_t record_bytes_limit(std::uint64_t usable_memory) {
   return std::clamp<std::uint64_t>(usable_memory / 8, 32U << 20, 256U << 20);
@@ -32,15 +43,19 @@ record_reader::read(const http::read_action& action,
                     client_id client, bool is_quick) {
   using enum model::query_kind;
   const auto kind = action.query.kind;
+  const bool by_zone = action.query.by_locality;
+  auto caller = by_zone ? caller_of(state, action.query) : model::locality();
+  auto key = by_zone ? zone_list_key(action, caller) : query_key(action);
   auto found = lists_.read(
       state,
       {.query = action.query,
-       .key = query_key(action) + (action.shows_wan_addresses ? "wan" : ""),
+       .key = std::move(key) + (action.shows_wan_addresses ? "wan" : ""),
        .form = {kind == catalog_service || kind == catalog_connect,
                 action.pretty, action.shows_wan_addresses},
        .reader = rights ? rights->who->get() : nullptr,
        .client = client,
-       .is_quick = is_quick},
+       .is_quick = is_quick,
+       .caller = caller},
       time_.now());
   if (found.outcome == storage::list_outcome::unlistable)
     return std::nullopt;

@@ -25,8 +25,9 @@ public:
   /// The instances for DNS; null if a body cannot be decoded.
   std::shared_ptr<const dns::service_entries> entries() const;
   /// For the last result of `entries`; see `dns::catalogue_view::reach`.
-  std::optional<model::proximity> reach(const dns::settings& rules) const {
-    return instances_ ? instances_->reach(response_->records, rules)
+  std::optional<model::proximity> reach(const model::instance_subset& subset,
+                                        const dns::settings& rules) const {
+    return instances_ ? instances_->reach(response_->records, subset, rules)
                       : std::nullopt;
   }
 

@@ -87,4 +87,45 @@ proximity zone_census::reach(const locality& caller, bool only_passing) const {
   return proximity::anywhere;
 }
 
+void subset_censuses::update(const service_entry& entry, bool is_added) {
+  auto count_in = [&](zone_census& census) {
+    if (is_added)
+      census.add(entry);
+    else
+      census.remove(entry);
+  };
+  count_in(all_);
+  for (auto& [key, subset] : subsets_) {
+    ++subset.unused_changes;
+    if (subset.contains(entry))
+      count_in(subset.census);
+  }
+  std::erase_if(subsets_, [](const auto& keyed) {
+    return keyed.second.unused_changes > unused_changes_max;
+  });
+}
+
+std::optional<proximity>
+subset_censuses::reach(const std::vector<service_entry>& entries,
+                       const instance_subset& subset, const locality& caller,
+                       bool only_passing) {
+  // The censuses then need less memory than the instances.
+  constexpr std::size_t entries_per_subset = 16;
+  if (subset.key.empty())
+    return all_.reach(caller, only_passing);
+  auto found = subsets_.find(subset.key);
+  if (found == subsets_.end()) {
+    if (subsets_.size() >=
+        std::min(subsets_max, entries.size() / entries_per_subset))
+      return std::nullopt;
+    found =
+        subsets_.emplace(subset.key, counted_subset{subset.contains, {}}).first;
+    for (const auto& entry : entries)
+      if (subset.contains(entry))
+        found->second.census.add(entry);
+  }
+  found->second.unused_changes = 0;
+  return found->second.census.reach(caller, only_passing);
+}
+
 } // namespace praetor::model

@@ -5,6 +5,8 @@
 
 #include "protocol/model/records.hpp"
 
+#include <functional>
+
 namespace praetor::model {
 
 enum class proximity : std::uint8_t { zone, region, anywhere };
@@ -48,6 +50,41 @@ public:
 
 private:
   std::map<locality, zone_counts> zones_;
+};
+
+/// Some instances of a service, such as those with a tag.
+struct instance_subset {
+  std::string key; // identifies `contains`; empty: all instances
+  std::function<bool(const service_entry&)> contains;
+};
+
+/// The census of a list, and those of its recently used subsets.
+class subset_censuses {
+public:
+  static constexpr std::size_t subsets_max = 32;
+  /// A subset is dropped after so many changes without a lookup.
+  static constexpr std::size_t unused_changes_max = 512;
+
+  void add(const service_entry& entry) { update(entry, true); }
+  void remove(const service_entry& entry) { update(entry, false); }
+
+  /// `entries` is the list. Returns nothing if the caller must count the
+  /// subset, because the list is short or has too many others.
+  std::optional<proximity> reach(const std::vector<service_entry>& entries,
+                                 const instance_subset& subset,
+                                 const locality& caller, bool only_passing);
+
+private:
+  struct counted_subset {
+    std::function<bool(const service_entry&)> contains;
+    zone_census census;
+    std::size_t unused_changes = 0;
+  };
+
+  void update(const service_entry& entry, bool is_added);
+
+  zone_census all_;
+  std::map<std::string, counted_subset> subsets_;
 };
 
 } // namespace praetor::model

@@ -104,7 +104,7 @@ changed_nodes(const state& from, const instance_source& source,
 
 void refresh_node(const state& from, const instance_source& source,
                   const std::string& folded_node, model::entry_list& entries,
-                  model::zone_census& zones) {
+                  model::subset_censuses& zones) {
   const auto& catalog = catalog_of(from, source.peer);
   model::entry_list current;
   entry_reader reader(from, source.peer);

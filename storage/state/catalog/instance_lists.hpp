@@ -31,6 +31,6 @@ changed_nodes(const state& from, const instance_source& source,
 /// Replaces the entries of one node with the current ones, also in `zones`.
 void refresh_node(const state& from, const instance_source& source,
                   const std::string& folded_node, model::entry_list& entries,
-                  model::zone_census& zones);
+                  model::subset_censuses& zones);
 
 } // namespace praetor::storage

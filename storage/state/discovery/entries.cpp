@@ -1,7 +1,6 @@
 #include "storage/state/discovery/entries.hpp"
 
 #include "protocol/model/discovery/rules.hpp"
-#include "protocol/model/discovery/zones.hpp"
 #include "storage/state/discovery/floors.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
@@ -32,20 +31,26 @@ entry_reader::read(const catalog_table::service_ptr& instance) {
     return entry;
   entry.is_held = floors_of(from_).holds(*instance);
   if (prefers_zone(connect_target(*instance)))
-    entry.location = std::make_shared<const model::locality>(
-        locality_of(*instance, locality_of(*entry.node)));
+    entry.location = std::make_shared<const model::locality>(zone_of(entry));
   return entry;
+}
+
+model::locality caller_of(const state& from, const model::read_query& query) {
+  auto agent = query.peer.empty() ? from.catalog.node(query.near) : nullptr;
+  return agent ? locality_of(*agent) : model::locality();
 }
 
 void sort_by_locality(const state& from, const model::read_query& query,
                       model::entry_list& entries) {
-  auto agent = query.peer.empty() ? from.catalog.node(query.near) : nullptr;
-  auto caller = agent ? locality_of(*agent) : model::locality();
+  auto caller = caller_of(from, query);
+  // The responses of the catalog do not change with health.
+  const bool has_health = query.kind != model::query_kind::catalog_service &&
+                          query.kind != model::query_kind::catalog_connect;
   model::zone_census census;
   std::vector<model::proximity> distances;
   for (const auto& entry : entries) {
-    auto zone = locality_of(*entry.service, locality_of(*entry.node));
-    census.add(zone, counts_of(entry));
+    auto zone = zone_of(entry);
+    census.add(zone, has_health ? counts_of(entry) : model::zone_counts{1, 1});
     distances.push_back(proximity_of(zone, caller));
   }
   auto reach = census.reach(caller, query.passing_only);

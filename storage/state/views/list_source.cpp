@@ -266,8 +266,8 @@ private:
 
 bool is_listable(const model::read_query& query) {
   using enum model::query_kind;
-  if (!query.near.empty() || query.delta_after || query.page.is_set() ||
-      merges_central_config(query))
+  if ((!query.near.empty() && !query.by_locality) || query.delta_after ||
+      query.page.is_set() || merges_central_config(query))
     return false;
   if (query.kind == health_checks || query.kind == health_state)
     return query.node_meta.empty() && !query.name.empty();

@@ -8,8 +8,8 @@
 
 namespace praetor::storage {
 
-/// Whether each element of the result is one record, in an order that does not
-/// depend on other records.
+/// Whether each element of the result is one record, in an order that rarely
+/// depends on other records.
 bool is_listable(const model::read_query& query);
 
 /// The query without the parameters that select records.

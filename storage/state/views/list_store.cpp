@@ -5,6 +5,7 @@
 #include "protocol/model/discovery/floor.hpp"
 #include "protocol/model/filter/filter.hpp"
 #include "protocol/model/query_descriptor.hpp"
+#include "storage/state/discovery/entries.hpp"
 #include "storage/state/read_cost.hpp"
 #include "storage/state/reads.hpp"
 #include "storage/state/views/record_patch.hpp"
@@ -40,13 +41,57 @@ bool is_permitted(const model::listed_value& value,
   return visible && std::visit(has_records, visible->records);
 }
 
-// The record as the query shows it.
-model::listed_record_ptr shown_form(const model::listed_record_ptr& record,
-                                    const model::read_query& query) {
-  const auto* entry = std::get_if<model::service_entry>(&record->value);
-  if (entry == nullptr || !entry->is_held || !query.passing_only)
-    return record;
-  return make_listed_record(record->key, with_effective_checks(*entry));
+// Shows the records of a source as one query does.
+struct presentation {
+  const list_request& request;
+  model::proximity reach = model::proximity::anywhere;
+
+  std::uint8_t priority(const model::listed_record& record) const {
+    auto zone = zone_of(std::get<model::service_entry>(record.value));
+    return priority_of(proximity_of(zone, request.caller), reach);
+  }
+  std::string key_of(const model::listed_record& record) const {
+    return request.query.by_locality
+               ? static_cast<char>(priority(record)) + record.key
+               : record.key;
+  }
+  model::listed_record_ptr show(const model::listed_record_ptr& record) const {
+    const auto& query = request.query;
+    const auto* entry = std::get_if<model::service_entry>(&record->value);
+    if (entry == nullptr)
+      return record;
+    const bool hides_failures = entry->is_held && query.passing_only;
+    if (!hides_failures && !query.by_locality)
+      return record;
+    auto shown = hides_failures ? with_effective_checks(*entry) : *entry;
+    if (query.by_locality)
+      shown.priority = priority(*record);
+    return make_listed_record(key_of(*record), std::move(shown));
+  }
+};
+
+// Returns whether the reach has changed, and with it all priorities.
+bool recount(model::zone_census& zones, const record_list* base,
+             const record_list& source, const list_request& request) {
+  const auto& query = request.query;
+  auto old_reach = zones.reach(request.caller, query.passing_only);
+  auto counted = [&](const model::listed_record_ptr& record) {
+    const auto* entry =
+        record ? &std::get<model::service_entry>(record->value) : nullptr;
+    return entry != nullptr && has_requested_tags(*entry->service, query) &&
+                   has_meta(*entry->node, query.node_meta)
+               ? entry
+               : nullptr;
+  };
+  if (base == nullptr)
+    zones = {};
+  source.each_change_since(base, [&](const auto& before, const auto& after) {
+    if (const auto* entry = counted(before))
+      zones.remove(zone_of(*entry), counts_of(*entry));
+    if (const auto* entry = counted(after))
+      zones.add(zone_of(*entry), counts_of(*entry));
+  });
+  return zones.reach(request.caller, query.passing_only) != old_reach;
 }
 
 struct by_filter {
@@ -126,11 +171,20 @@ list_outcome list_store::select(entry& selection, const stored_list& source,
                                 const list_request& request) const {
   auto base = selection.checked > 0 ? source.history->find(selection.source)
                                     : std::nullopt;
-  auto cost = base ? base->distance_to(source)
-                   : std::max(source.cost(), selection.list->cost());
-  if (request.is_quick && cost > list_selection::quick_cost_max)
-    return list_outcome::takes_long;
+  auto takes_long = [&] {
+    auto cost = base ? base->distance_to(source)
+                     : std::max(source.cost(), selection.list->cost());
+    return request.is_quick && cost > list_selection::quick_cost_max;
+  };
   const auto& query = request.query;
+  if (query.by_locality && !takes_long() &&
+      list_selection::recount(selection.zones, base ? &*base : nullptr, source,
+                              request))
+    base.reset();
+  if (takes_long())
+    return list_outcome::takes_long;
+  const list_selection::presentation form{
+      request, selection.zones.reach(request.caller, query.passing_only)};
   auto kind = descriptor_of(query.kind).filter;
   auto filter =
       kind ? parse_filter(query.filter, *kind, compile_) : model::filter();
@@ -142,7 +196,9 @@ list_outcome list_store::select(entry& selection, const stored_list& source,
     next.form = request.form;
     selection.hidden = 0;
     selection.list->each([&](const auto& record) {
-      if (!source.records().find(record->key))
+      auto current =
+          source.records().get(record->key.substr(query.by_locality ? 1 : 0));
+      if (!current || form.key_of(*current) != record->key)
         next.erase(record->key);
     });
   }
@@ -154,11 +210,13 @@ list_outcome list_store::select(entry& selection, const stored_list& source,
     const bool is_wanted = after && is_requested(after->value, query);
     const bool is_visible = is_wanted && is_permitted(after->value, request);
     selection.hidden += is_wanted && !is_visible ? 1 : 0;
-    auto shown = is_visible ? shown_form(after, query) : nullptr;
+    auto shown = is_visible ? form.show(after) : nullptr;
+    if (before && after && form.key_of(*before) != form.key_of(*after))
+      next.erase(form.key_of(*before));
     if (shown && std::visit(by_filter{*filter}, shown->value))
       next.put(shown);
     else
-      next.erase((after ? after : before)->key);
+      next.erase(form.key_of(after ? *after : *before));
   };
   source.each_change_since(base ? &*base : nullptr, update);
   selection.source = source.identity;

@@ -6,6 +6,7 @@
 
 #include "protocol/base/fair/fair_cache.hpp"
 #include "protocol/model/acl/authorizer.hpp"
+#include "protocol/model/discovery/zones.hpp"
 #include "protocol/model/text_pattern.hpp"
 #include "storage/state/views/list_source.hpp"
 
@@ -26,6 +27,7 @@ struct list_request {
   const model::authorizer* reader = nullptr; // null: ACLs are disabled
   client_id client{};
   bool is_quick = false;
+  model::locality caller = {}; // for `?near=_zone`; must be a part of `key`
 };
 
 struct list_result {
@@ -53,6 +55,7 @@ private:
     model::list_identity source = {}; // of a selection
     std::size_t hidden = 0;           // of a selection
     instant used_at = {};
+    model::zone_census zones = {}; // of a selection with `?near=_zone`
   };
 
   list_result read_source(const state& from, const list_request& request,

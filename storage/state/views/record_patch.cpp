@@ -32,15 +32,19 @@ void transfer(reader& archive, std::shared_ptr<const Record>& record) {
 
 // Both rules are optional at the end of a record.
 void transfer_rules(writer& archive, const model::service_entry& entry) {
-  if (entry.is_held || entry.location)
-    in_order(archive, entry.is_held);
+  const unsigned marks = (entry.priority ? 2 * (*entry.priority + 1U) : 0) +
+                         (entry.is_held ? 1 : 0);
+  if (marks != 0 || entry.location)
+    archive.out.varint(marks);
   if (entry.location)
     in_order(archive, entry.location->region, entry.location->zone);
 }
 
 void transfer_rules(reader& archive, model::service_entry& entry) {
-  if (!archive.in.at_end())
-    in_order(archive, entry.is_held);
+  auto marks = archive.in.at_end() ? 0 : archive.in.varint();
+  entry.is_held = marks % 2 == 1;
+  if (marks >= 2)
+    entry.priority = static_cast<std::uint8_t>((marks / 2) - 1);
   if (archive.in.at_end())
     return;
   auto location = std::make_shared<model::locality>();

@@ -6,6 +6,7 @@
 #include "actors/serving/views/record_reads.hpp"
 #include "http/records/render_records.hpp"
 #include "http/xds/endpoint_table.hpp"
+#include "http/xds/grpc_clusters.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/responses.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
@@ -27,6 +28,7 @@ struct test_view {
   model::record_set_ptr records = {};
   instance_array instances = {};
   http::xds::endpoint_table endpoints{false};
+  http::xds::endpoint_table proxyless{false, true};
 };
 
 struct fixture {
@@ -108,12 +110,23 @@ struct fixture {
             .bytes() ==
         load_assignment("web", zone_priorities({&endpoints}, caller).lists())
             .bytes());
+    view.proxyless.update(view.records);
+    resource_set planned;
+    add_grpc_cluster(planned, "web",
+                     zone_priorities({&endpoints}, caller).lists(), {});
+    if (view.proxyless.is_plain())
+      REQUIRE(
+          *planned.at(static_cast<std::size_t>(kind::endpoints))
+               .at("web")
+               .bytes ==
+          encoded_assignment("web", view.proxyless.encoded().priorities(caller))
+              .bytes());
     auto entries = view.instances.entries_of(view.records);
     REQUIRE(*http::render(view.action, {1, *entries})->body == body);
     model::zone_census zones;
     for (const auto& entry : *entries)
       zones.add(entry);
-    REQUIRE(view.instances.reach(view.records, {.location = caller}) ==
+    REQUIRE(view.instances.reach(view.records, {}, {.location = caller}) ==
             zones.reach(caller));
   }
 };
@@ -184,14 +197,33 @@ TEST_CASE("a view equals the whole read after any commands, on any server") {
 
 TEST_CASE_FIXTURE(fixture, "a view follows floors and zones") {
   prng random(1);
-  std::array<test_view, 2> views;
+  std::array<test_view, 4> views;
   views[0].action.query = {.kind = health_connect, .name = "web"};
   views[1].action.query = {
       .kind = health_service, .name = "web", .passing_only = true};
-  for (int step = 0; step < 600; ++step) {
+  views[2].action.query = {.kind = health_service,
+                           .name = "web",
+                           .passing_only = true,
+                           .near = "a",
+                           .by_locality = true};
+  views[3].action.query = {
+      .kind = catalog_service, .name = "web", .near = "b", .by_locality = true};
+  REQUIRE(storage::is_listable(views[2].action.query));
+  for (int step = 0; step < 1200; ++step) {
     CAPTURE(step);
     apply(tests::random_discovery_command(random, state.applied));
-    check(views.at(random.below(2)), servers[0]);
+    check(views.at(random.below(views.size())), servers[0]);
+  }
+  CHECK(views[0].proxyless.is_plain());
+}
+
+TEST_CASE_FIXTURE(fixture, "a repeated address needs a whole proxyless plan") {
+  test_view view{{.query = {.kind = health_connect, .name = "web"}}};
+  add_instance(1);
+  for (const int port : {81, 80, 82}) {
+    add_instance(251, port);
+    check(view, servers[0]);
+    CHECK(view.proxyless.is_plain() == (port != 80));
   }
 }
 
@@ -215,6 +247,16 @@ TEST_CASE_FIXTURE(fixture, "a change of a large service costs one record") {
     add_instance(8, 81);
     apply(model::catalog_deregister{"host-9", "", ""});
     check(view, servers[1]);
+    CHECK(patch_bytes < 2 * record_bytes);
+  }
+  SUBCASE("also in the order of zones") {
+    view.action.query.near = "host-1";
+    view.action.query.by_locality = true;
+    check(view, servers[0]);
+    add_instance(8, 81);
+    view.action.query.near = "host-2";
+    CHECK(is_quick());
+    check(view, servers[0]);
     CHECK(patch_bytes < 2 * record_bytes);
   }
   SUBCASE("and another query shares the records") {

@@ -41,4 +41,32 @@ TEST_CASE("an unknown locality is near to nothing") {
   CHECK(proximity_of({"", "a"}, {"", "b"}) == anywhere);
 }
 
+TEST_CASE("a change costs the census of a subset one instance") {
+  const locality caller{"east", "a"};
+  std::vector<service_entry> entries(20);
+  subset_censuses censuses;
+  for (const auto& entry : entries)
+    censuses.add(entry);
+  std::size_t visits = 0;
+  auto reach = [&](const char* key) {
+    auto has_location = [&visits](const service_entry& entry) {
+      ++visits;
+      return entry.location != nullptr;
+    };
+    return censuses.reach(entries, {key, has_location}, caller, false);
+  };
+  CHECK(reach("first") == anywhere);
+  entries.emplace_back().location = std::make_shared<locality>(caller);
+  censuses.add(entries.back());
+  CHECK(reach("first") == zone);
+  CHECK(reach("") == anywhere);
+  CHECK(visits == entries.size());
+  CHECK_FALSE(reach("second"));
+  for (std::size_t i = 0; i < subset_censuses::unused_changes_max; ++i) {
+    censuses.remove(entries.back());
+    censuses.add(entries.back());
+  }
+  CHECK(reach("second") == zone);
+}
+
 } // namespace praetor::model::zones_test

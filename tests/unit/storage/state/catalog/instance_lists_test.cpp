@@ -36,7 +36,7 @@ TEST_CASE("a list that is refreshed from the journal equals a new one") {
         entries = expected;
         continue;
       }
-      model::zone_census zones;
+      model::subset_censuses zones;
       for (const auto& node : *nodes)
         refresh_node(state, source, node, entries, zones);
       ++refreshes;

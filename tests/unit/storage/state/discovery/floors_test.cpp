@@ -73,6 +73,31 @@ TEST_CASE_FIXTURE(fixture, "a floor ignores instances that never passed") {
   CHECK(floor_of(current, "WEB").instances == model::floor_counts{4, 4, 0});
 }
 
+TEST_CASE_FIXTURE(fixture, "a failing instance counts again when it returns") {
+  run(model::catalog_deregister{"d", "", ""}); // while healthy, as in a deploy
+  report("abc", "critical");
+  run(model::catalog_deregister{"c", "", ""});
+  expire();
+  run(model::catalog_deregister{"a", "", ""});
+  set_check("b", {.id = "_node_maintenance"});
+  run(set_floor(100));
+  CHECK(held().empty());
+  run(model::catalog_deregister{"b", "", "_node_maintenance"});
+  report("acd", "critical");
+  CHECK(held() == "ab");
+}
+
+TEST_CASE_FIXTURE(fixture, "a floor that is set in a total failure holds") {
+  run(set_floor(0));
+  report("dbae", "critical");
+  run(set_floor(50));
+  CHECK(held().empty());
+  run(set_floor(0));
+  report("c", "critical");
+  run(set_floor(50));
+  CHECK(held() == "ac");
+}
+
 TEST_CASE_FIXTURE(fixture, "old failures count only while the floor holds") {
   report("ab", "critical");
   expire();
@@ -151,7 +176,7 @@ TEST_CASE_FIXTURE(fixture,
     REQUIRE(current.catalog.indexes() == other.current.catalog.indexes());
     holds += held().empty() ? 0 : 1;
     if (auto nodes = changed_nodes(current, {"web"}, current.applied - 1, 99)) {
-      model::zone_census zones;
+      model::subset_censuses zones;
       for (const auto& node : *nodes)
         refresh_node(current, {"web"}, node, entries, zones);
       REQUIRE(held_in(entries) == held());
