@@ -1,6 +1,7 @@
 #pragma once
 
-// Parses the name of a query. docs/dns.md lists the names and their meaning.
+// Parses the name of a query. docs/reference/discovery.md lists the names and
+// their meaning.
 
 #include "dns/name.hpp"
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// The process's ledger of the memory that clients occupy (docs/limits.md).
+// The process's ledger of the memory that clients occupy
+// (docs/reference/limits.md).
 
 #include "protocol/base/fair/memory_ledger.hpp"
 

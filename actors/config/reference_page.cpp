@@ -14,7 +14,7 @@ constexpr std::string_view page_introduction = R"(# Configuration reference
 
 This page lists every setting of `praetor agent`. The names are those of Consul,
 so most Consul configuration files work unchanged; see
-[compatibility](../compatibility.md) for the exceptions. `praetor help config
+[compatibility](compatibility.md) for the exceptions. `praetor help config
 KEY` prints the description of one setting or block, and
 `praetor help -format=markdown config` generates this page.
 

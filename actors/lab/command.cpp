@@ -25,8 +25,8 @@ constexpr const char* lab_usage = R"(Usage: praetor lab [options]
 
   Runs a cluster on this machine so that you can test programs against it under
   faults. Each node has its own HTTP and DNS address. Inject faults with
-  "praetor lab do". For the list of steps, see fault-testing.md in the manual
-  (installed in /usr/share/doc/praetor).
+  "praetor lab do". For the list of steps, see reference/scenarios.md in the
+  manual (installed in /usr/share/doc/praetor).
 )";
 
 constexpr const char* lab_example = R"(

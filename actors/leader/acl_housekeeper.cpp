@@ -117,7 +117,7 @@ constexpr job_kind template_audit_job{
     .name = "acl-templates",
     .problem = "A policy template does not isolate its values",
     .advice = "It remains in effect. Change its rules with 'praetor acl "
-              "templated-policy update'; see docs/acl-templates.md.",
+              "templated-policy update'; see docs/reference/acl.md.",
     .grace = {},
     .is_leader_only = true};
 

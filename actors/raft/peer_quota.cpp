@@ -19,7 +19,7 @@ constexpr span quota_lookup_retry = std::chrono::seconds(30);
 
 constexpr const char* quota_advice =
     "Delete unused data, or give the server more memory or a higher "
-    "limits.storage_quota_bytes. See docs/storage-quota.md.";
+    "limits.storage_quota_bytes. See docs/reference/storage-quota.md.";
 constexpr job_kind quota_warning_job{.name = "storage-quota",
                                      .problem =
                                          "Stored data exceeds 75% of the quota",

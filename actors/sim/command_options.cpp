@@ -21,8 +21,8 @@ constexpr const char* command_usage = R"(Usage: praetor sim [options]
 
   Simulates a cluster in one process and in virtual time, injects random
   faults, and checks invariants such as linearizability. The same seed always
-  produces the same run. For the scenario language, see fault-testing.md in
-  the manual (installed in /usr/share/doc/praetor).
+  produces the same run. For the scenario language, see reference/scenarios.md
+  in the manual (installed in /usr/share/doc/praetor).
 )";
 
 constexpr const char* command_example = R"(

@@ -1,8 +1,9 @@
 #pragma once
 
 // Limits on results that are the product of several inputs, each of which is
-// within request_limits.hpp. docs/limits.md shows the table to users. Applying
-// the log never checks these limits, so their values and estimates may change.
+// within request_limits.hpp. docs/reference/limits.md shows the table to users.
+// Applying the log never checks these limits, so their values and estimates may
+// change.
 
 #include "protocol/model/request_limits.hpp"
 
@@ -73,7 +74,7 @@ inline constexpr request_limit definition_bytes{
 
 } // namespace limit_on
 
-/// All rows, in the order of docs/limits.md.
+/// All rows, in the order of docs/reference/limits.md.
 inline constexpr const request_limit* expansion_limits[] = {
     &limit_on::copied_name_bytes,   &limit_on::txn_result_bytes,
     &limit_on::repeated_bytes,      &limit_on::template_bytes,

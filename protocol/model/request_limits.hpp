@@ -1,7 +1,7 @@
 #pragma once
 
 // The table of limits on the lists, maps and patterns of a request.
-// docs/limits.md shows it to users; a test keeps the two equal.
+// docs/reference/limits.md shows it to users; a test keeps the two equal.
 //
 // Limits are checked before a command is proposed (limit_checks.hpp), never
 // when it is applied or when stored data is loaded. The exceptions are the
@@ -154,7 +154,7 @@ inline constexpr request_limit login_pattern_cost{
 
 } // namespace limit_on
 
-/// All rows, in the order of docs/limits.md.
+/// All rows, in the order of docs/reference/limits.md.
 inline constexpr const request_limit* request_limits[] = {
     &limit_on::service_tags,      &limit_on::registered_checks,
     &limit_on::alias_checks,      &limit_on::copied_tag_bytes,

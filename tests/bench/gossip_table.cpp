@@ -1,4 +1,4 @@
-// Prints the gossip tables of docs/performance.md. Minutes, most for the
+// Prints the gossip tables of tests/bench/README.md. Minutes, most for the
 // thousand members:
 //
 //   ninja -C build tests/gossip_table && build/tests/gossip_table [MOST [PART]]

@@ -1,5 +1,5 @@
 // A year of an enrolled cluster, with an incident each week. The operator takes
-// only the steps of docs/enrollment.md and docs/rotation.md.
+// only the steps of docs/secure-cluster.md and docs/replace-host.md.
 
 #include "tests/sim/enrolled_world.hpp"
 #include "tests/support/seed.hpp"

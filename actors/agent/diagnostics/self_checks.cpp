@@ -185,19 +185,18 @@ agent_problems find_security_gaps(const agent_config& config,
                     gap + " on {hosts}, on a non-loopback address.", advice});
   };
   if (!config.tls.rpc.verify_incoming || !config.tls.verify_outgoing)
-    note(
-        "RPC does not require TLS",
-        "Give the agents certificates, then set verify_outgoing and "
-        "verify_incoming. Follow the order in docs/secure-running-cluster.md.");
+    note("RPC does not require TLS",
+         "Give the agents certificates, then set verify_outgoing and "
+         "verify_incoming. Follow the order in docs/by-hand.md.");
   else if (!config.tls.verify_server_hostname)
     note("Any agent's certificate is accepted as a server's",
          "Set verify_server_hostname on all agents.");
   if (!encrypts_gossip || !config.encryption.verify_incoming)
     note("Gossip encryption is not enforced",
          "Create a key with 'praetor keygen', and roll it out as described in "
-         "docs/secure-running-cluster.md.");
+         "docs/by-hand.md.");
   if (!config.acl.enabled)
-    note("ACLs are disabled", "Enable them as described in docs/acl.md.");
+    note("ACLs are disabled", "Enable them as described in docs/by-hand.md.");
   else if (config.acl.default_policy == "allow")
     note("ACLs allow requests without a token",
          "Give all clients tokens, then set acl.default_policy to deny.");

@@ -1,7 +1,7 @@
 #pragma once
 
 // Parses scenarios: text with one step per line, words separated by blanks, and
-// comments after `#`. docs/fault-testing.md has the grammar.
+// comments after `#`. docs/reference/scenarios.md has the grammar.
 
 #include "actors/sim/traffic.hpp"
 #include "protocol/base/result.hpp"

@@ -231,7 +231,7 @@ int revoke_named_host(call& c, const client::client& api,
       "Revoked " + node + "." +
           (role == "server"
                ? " Erase its data directory, which has all ACL tokens. If it "
-                 "was compromised, see rotation.md in the manual."
+                 "was compromised, see replace-host.md in the manual."
                : ""));
   if (code == 0 && role == "server")
     explain_new_ca(c, api);

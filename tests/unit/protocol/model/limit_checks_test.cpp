@@ -47,8 +47,8 @@ void check_table(std::span<const request_limit* const> limits) {
              " | " + std::string(limit->applies_to) + " | " +
              std::string(limit->reason) + " |\n";
   bool is_shown =
-      read_source("docs/limits.md").find(table + "\n") != table.npos;
-  CHECK_MESSAGE(is_shown, "docs/limits.md must have:\n" << table);
+      read_source("docs/reference/limits.md").find(table + "\n") != table.npos;
+  CHECK_MESSAGE(is_shown, "docs/reference/limits.md must have:\n" << table);
 }
 
 TEST_CASE("the page of limits shows the tables of the code") {
