@@ -11,6 +11,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 from debian import run
@@ -94,9 +95,14 @@ def main() -> None:
     toolchain.prepare(jobs)
     tree = SOURCE / "build-portable" / architecture
     configure(toolchain, tree)
+    # A build of other targets must leave `dist` as it is.
+    with tempfile.TemporaryDirectory() as scratch:
+        dist = Dist(toolchain, Path(scratch) if targets else tree / "dist")
+        dist.add_libraries()
+        dist.write_versions(tree / "bundled_libraries.inc")
     run("ninja", "-C", tree, "-j", jobs, *(targets or ["actors/praetor"]))
     if not targets:
-        print(Dist(toolchain, tree / "dist").assemble(tree / "actors/praetor"))
+        print(dist.add_binary(tree / "actors/praetor"))
 
 
 if __name__ == "__main__":

@@ -6,10 +6,12 @@ a private state directory, so this needs no root and does not change the host.
 Prints the name and the version of each package.
 """
 
+import re
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from urllib.parse import unquote
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
@@ -23,22 +25,45 @@ def output(*command: str | Path) -> str:
     return subprocess.check_output(command, text=True).strip()
 
 
+def check_for_updates(origin: str, *command: str | Path) -> str:
+    """Returns the command's output, or exits: a cache may lack fixes."""
+    done = subprocess.run(command, text=True, capture_output=True, check=False)
+    if done.returncode:
+        sys.exit(
+            f"{done.stdout}{done.stderr}"
+            f"cannot check {origin} for security updates; see the error above"
+        )
+    return done.stdout
+
+
+def host_mirrors() -> list[str]:
+    """Each entry has an address and a suite."""
+    mirrors = output(
+        *("apt-get", "indextargets", "--format", "$(REPO_URI) $(CODENAME)"),
+        *("Origin: Debian", "Identifier: Packages"),
+    ).splitlines()
+    if not any(mirror.endswith("-security") for mirror in mirrors):
+        sys.exit(
+            "apt knows no mirror of Debian's security updates; "
+            "add one if necessary, and run apt-get update"
+        )
+    return sorted(set(mirrors))
+
+
 class Archive:
     """The binary packages of one architecture, and the source packages."""
 
-    def __init__(self, architecture: str, state: Path) -> None:
-        mirrors = output(
-            *("apt-get", "indextargets", "--format", "$(REPO_URI) $(RELEASE)"),
-            *("Origin: Debian", "Identifier: Packages"),
-        ).splitlines()
-        if not mirrors:
-            sys.exit("apt knows no Debian mirror; run apt-get update")
+    def __init__(
+        self, architecture: str, state: Path, sources_of: str = ""
+    ) -> None:
+        """`sources_of` selects only the sources, of another Debian release."""
+        mirrors, kinds = host_mirrors(), ["deb", "deb-src"]
+        if sources_of:
+            mirrors = [re.sub(r" \w+", f" {sources_of}", m) for m in mirrors]
+            kinds = ["deb-src"]
         (state / "lists/partial").mkdir(parents=True)
         (state / "sources.list").write_text(
-            "".join(
-                f"deb {mirror} main\ndeb-src {mirror} main\n"
-                for mirror in sorted(set(mirrors))
-            )
+            "".join(f"{kind} {m} main\n" for m in mirrors for kind in kinds)
         )
         options = {
             "APT::Architecture": ARCHITECTURES[architecture],
@@ -54,7 +79,19 @@ class Archive:
         self.state = state
         self.apt = ["apt-get", "-qq"]
         self.apt += [f"-o{name}={value}" for name, value in options.items()]
-        run(*self.apt, "update")
+        # By default, an unreachable mirror is only a warning.
+        check_for_updates("Debian", *self.apt, "update", "--error-on=any")
+
+    def newest_files(self, packages: list[str]) -> list[str]:
+        """The names of the files include the versions."""
+        command = *self.apt, "download", "--print-uris", *packages
+        lines = output("env", "-C", self.state, *command).splitlines()
+        return sorted(line.split()[1] for line in lines)
+
+    def source_version(self, name: str) -> str:
+        command = *self.apt, "source", "--print-uris", "--only-source", name
+        files = output("env", "-C", self.state, *command)
+        return unquote(re.findall(r"_([^_ ]+)\.dsc ", files)[0])
 
     def unpack(self, packages: list[str], directory: Path) -> dict[str, str]:
         """Returns the version of each package."""

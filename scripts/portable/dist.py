@@ -8,7 +8,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from debian import output, run
-from toolchain import GLIBC, Toolchain
+from toolchain import GLIBC, OPENSSL_RELEASE, Toolchain
 
 # The shared libraries of each package of conda-forge.
 SHARED = {
@@ -16,7 +16,6 @@ SHARED = {
     "libnghttp2": ["libnghttp2.so.14"],
     "libstdcxx": ["libstdc++.so.6"],
     "libzlib": ["libz.so.1"],
-    "openssl": ["libcrypto.so.3", "libssl.so.3"],
     "yaml": ["libyaml-0.so.2"],
 }
 # The Debian package, its source package and the license of each library that
@@ -69,12 +68,22 @@ class Dist:
         self.root = root
         self.components: list[dict[str, object]] = []
 
-    def assemble(self, binary: Path) -> Path:
+    def add_libraries(self) -> None:
         shutil.rmtree(self.root, ignore_errors=True)
         for directory in "bin", "lib/praetor", "notices":
             (self.root / directory).mkdir(parents=True)
         self.add_conda_components()
         self.add_debian_components()
+
+    def write_versions(self, file: Path) -> None:
+        """Writes the initializers that http/cli/libraries.cpp includes."""
+        row = '{{"{name}", "{version}", "{purl}"}},\n'
+        text = "".join(sorted(map(row.format_map, self.components)))
+        # Rewriting the same text would cause a rebuild.
+        if not file.exists() or file.read_text() != text:
+            file.write_text(text)
+
+    def add_binary(self, binary: Path) -> Path:
         libraries = list(self.root.glob("lib/praetor/*"))
         names = {library.name for library in libraries}
         page = PAGE_BYTES_MAX[self.toolchain.architecture]
@@ -129,9 +138,7 @@ class Dist:
     def add_debian_components(self) -> None:
         root = self.toolchain.root
         versions = json.loads((root / "versions.json").read_text())
-        compiler = f"g++-12-{self.toolchain.triple}"
-        if self.toolchain.architecture == "x86_64":
-            compiler = "g++-12"
+        compiler = self.toolchain.compiler
         versions[compiler] = output("dpkg-query", "-Wf${Version}", compiler)
 
         def fields(
@@ -139,11 +146,12 @@ class Dist:
         ) -> dict[str, str]:
             version = versions[package]
             purl = f"pkg:deb/debian/{quote(package)}@{quote(version)}"
+            release = OPENSSL_RELEASE if name == "openssl" else "12"
             return {
                 "name": name,
                 "version": version,
                 "license": spdx,
-                "purl": f"{purl}?upstream={source}",
+                "purl": f"{purl}?distro=debian-{release}&upstream={source}",
             }
 
         for name, (package, source, spdx) in STATIC.items():
@@ -152,6 +160,11 @@ class Dist:
         text = root / "curl/COPYING"
         curl = fields("curl", package="curl", source="curl", spdx="curl")
         self.add(curl, [text], ["libcurl.so.4"])
+        self.add(
+            fields("openssl", "openssl", "openssl", "Apache-2.0"),
+            [root / "openssl/LICENSE.txt"],
+            ["libcrypto.so.3", "libssl.so.3"],
+        )
         # The license of libbacktrace is the first comment of its header.
         header = output(root / "gcc", "-print-file-name=include/backtrace.h")
         text = self.root / "notices/libbacktrace.txt"

@@ -11,21 +11,35 @@ import json
 import os
 import shlex
 import shutil
+import subprocess
+import sys
+import tempfile
 from pathlib import Path
 
-from debian import Archive, output, run
+from debian import Archive, check_for_updates, output, run
 
 HERE = Path(__file__).resolve().parent
 GLIBC = "2.28"
 CONDA_PLATFORMS = {"x86_64": "linux-64", "aarch64": "linux-aarch64"}
+# Each series needs an entry in series.toml.
 CONDA_PACKAGES = [
-    "libgcc=16.2.0",
-    "libnghttp2=1.68.1",
-    "libstdcxx=16.2.0",
-    "libzlib=1.3.2",
-    "openssl=3.6.5",
-    "yaml=0.2.5",
-    "zlib=1.3.2",
+    "libgcc=16",
+    "libnghttp2=1",
+    "libstdcxx=16",
+    "libzlib=1",
+    "yaml=0",
+    "zlib=1",  # the headers of libzlib
+]
+# Debian 13 follows OpenSSL 3.5, which has long-term support.
+OPENSSL_RELEASE, OPENSSL_SUITE = "13", "trixie"
+OPENSSL_OPTIONS = [
+    # OpenSSL loads its configuration and modules from these paths, so only
+    # root may be able to create them on the hosts that run praetor.
+    "--prefix=/nonexistent",
+    "--openssldir=/nonexistent/ssl",
+    *("no-apps", "no-docs", "no-legacy", "no-tests"),
+    *("-O2", "-fstack-protector-strong", "-D_FORTIFY_SOURCE=2"),
+    "-Wl,-z,relro,-z,now,-z,noexecstack",
 ]
 DEBIAN_PACKAGES = [
     "doctest-dev",
@@ -96,37 +110,96 @@ class Toolchain:
         self.sysroot = self.prefix / f"{architecture}-conda-linux-gnu/sysroot"
         self.lib = root / "lib"
         self.cross_file = root / "meson.ini"
+        self.compiler = "g++-12"
+        if architecture != "x86_64":
+            self.compiler += f"-{self.triple}"
 
     def prepare(self, jobs: str) -> None:
-        """Starts again after an interruption or a change of the recipe."""
+        """Starts again after an interruption, an update or a new recipe."""
         self.root.parent.mkdir(parents=True, exist_ok=True)
-        with self.root.with_suffix(".lock").open("w") as lock:
+        with (
+            self.root.with_suffix(".lock").open("w") as lock,
+            tempfile.TemporaryDirectory() as state,
+        ):
             fcntl.flock(lock, fcntl.LOCK_EX)
-            stamp, recipe = self.root / "stamp", recipe_hash()
-            if stamp.exists() and stamp.read_text() == recipe:
+            debian = Archive(self.architecture, Path(state, "debian"))
+            newer = Archive(
+                self.architecture, Path(state, "newer"), OPENSSL_SUITE
+            )
+            conda = self.newest_conda_packages(Path(state, "conda"))
+            inputs = [
+                recipe_hash(),
+                *conda,
+                *debian.newest_files(DEBIAN_PACKAGES),
+                f"curl={debian.source_version('curl')}",
+                f"openssl={newer.source_version('openssl')}",
+                self.current_compiler(debian),
+            ]
+            stamp = self.root / "stamp"
+            cached = stamp.read_text().split() if stamp.exists() else []
+            if cached == inputs:
                 return
+            news = [entry for entry in inputs if entry not in cached]
+            print("preparing the toolchain for:", *news, file=sys.stderr)
+            stamp.unlink(missing_ok=True)
             shutil.rmtree(self.root, ignore_errors=True)
             (self.lib / "pkgconfig").mkdir(parents=True)
-            self.fetch_conda()
-            self.fetch_debian()
-            self.write_compilers()
-            self.write_meson_files()
-            self.build_static_libraries(jobs)
-            self.build_curl(jobs)
-            stamp.write_text(recipe)
+            self.fetch_conda(conda)
+            self.fetch_debian(debian, newer)
+            self.build(jobs)
+            stamp.write_text(" ".join(inputs))
 
-    def fetch_conda(self) -> None:
-        platform = CONDA_PLATFORMS[self.architecture]
-        # OpenSSL loads its configuration and modules from the prefix. It must
-        # be a path that only root can create on the hosts that run praetor.
-        run(
+    def build(self, jobs: str) -> None:
+        self.write_compilers()
+        self.write_meson_files()
+        self.build_openssl(jobs)
+        self.build_curl(jobs)
+        self.build_static_libraries(jobs)
+
+    def current_compiler(self, archive: Archive) -> str:
+        """The host's GCC supplies libbacktrace and the C++ headers."""
+        source, installed = output(
+            "dpkg-query",
+            "-Wf${source:Package} ${source:Version}",
+            self.compiler,
+        ).split()
+        newest = archive.source_version(source)
+        is_older = "dpkg", "--compare-versions", installed, "lt", newest
+        if subprocess.call(is_older) == 0:
+            sys.exit(
+                f"Debian has updated {source} from {installed} to {newest}; "
+                f"run: apt-get update && apt-get install {self.compiler}"
+            )
+        return f"{source}={installed}"
+
+    def conda_command(self, prefix: Path) -> list[str]:
+        return [
             *("env", f"CONDA_OVERRIDE_GLIBC={GLIBC}", "micromamba", "create"),
-            *("--quiet", "--yes", "--no-deps", "--platform", platform),
+            *("--yes", "--no-deps", "--prefix", str(prefix)),
+            *("--platform", CONDA_PLATFORMS[self.architecture]),
             *("--override-channels", "--channel", "conda-forge"),
-            *("--prefix", self.prefix, "--relocate-prefix", "/nonexistent"),
+        ]
+
+    def newest_conda_packages(self, unused_prefix: Path) -> list[str]:
+        platform = CONDA_PLATFORMS[self.architecture]
+        plan = check_for_updates(
+            "conda-forge",
+            *self.conda_command(unused_prefix),
+            *("--dry-run", "--json", "--repodata-ttl", "0"),
             f"sysroot_{platform}={GLIBC}",
             f"kernel-headers_{platform}=4.18.0",
             *CONDA_PACKAGES,
+        )
+        return sorted(
+            "{name}={version}={build}".format_map(package)
+            for package in json.loads(plan)["actions"]["LINK"]
+        )
+
+    def fetch_conda(self, packages: list[str]) -> None:
+        # The libraries must not refer to paths of the host that built them.
+        run(
+            *self.conda_command(self.prefix),
+            *("--quiet", "--relocate-prefix", "/nonexistent", *packages),
         )
         for library in self.prefix.glob("lib/*.so*"):
             (self.lib / library.name).symlink_to(library)
@@ -136,18 +209,23 @@ class Toolchain:
             if texts.exists():
                 shutil.copytree(texts, self.root / "licenses" / package["name"])
 
-    def fetch_debian(self) -> None:
-        archive = Archive(self.architecture, self.root / "apt")
+    def fetch_debian(self, archive: Archive, newer: Archive) -> None:
         versions = archive.unpack(DEBIAN_PACKAGES, self.root / "debian")
         for library in self.root.glob(f"debian/usr/lib/{self.triple}/*.a"):
             shutil.copy(library, self.lib)
         shutil.copytree(HERE / "libraries", self.root / "libraries")
-        archive.upstream_source("actor-framework", self.root / "libraries/caf")
+        caf = "actor-framework", self.root / "libraries/caf"
+        # Not every mirror has the patches of this revision, whose changelog
+        # names no vulnerability. A later revision may fix one.
+        if archive.source_version("actor-framework") == "0.17.6-2.1":
+            archive.upstream_source(*caf)
+        else:
+            archive.source(*caf)
         versions["curl"] = archive.source("curl", self.root / "curl")
+        versions["openssl"] = newer.source("openssl", self.root / "openssl")
         for name in "fmtlib", "spdlog":
-            archive.upstream_source(name, self.root / "libraries" / name)
+            archive.source(name, self.root / "libraries" / name)
         (self.root / "versions.json").write_text(json.dumps(versions))
-        shutil.rmtree(archive.state)
 
     def write_compilers(self) -> None:
         shutil.copytree(HERE / "compat", self.root / "compat")
@@ -213,12 +291,35 @@ endian = 'little'
             self.lib / "libcaf_core.a",
         )
 
+    def build_openssl(self, jobs: str) -> None:
+        source = self.root / "openssl"
+        libraries = "libcrypto.so", "libssl.so"
+        # OpenSSL records the compiler's path and the time in the library.
+        changed = output(
+            "dpkg-parsechangelog", "-STimestamp", f"-l{source}/debian/changelog"
+        )
+        make = "env", f"SOURCE_DATE_EPOCH={changed}", "make", "-s", "-j", jobs
+        run(
+            *("perl", "Configure", f"linux-{self.architecture}"),
+            *("CC=../gcc", f"AR={self.triple}-ar"),
+            *(f"RANLIB={self.triple}-ranlib", *OPENSSL_OPTIONS),
+            cwd=source,
+        )
+        run(*make, "build_generated", cwd=source)
+        run(*make, *libraries, cwd=source)
+        shutil.copytree(
+            source / "include/openssl", self.prefix / "include/openssl"
+        )
+        for name in libraries:
+            shutil.copy(source / f"{name}.3", self.lib)
+            (self.lib / name).symlink_to(f"{name}.3")
+
     def build_curl(self, jobs: str) -> None:
         tree = self.root / "curl/build"
         run(
             *("cmake", "-G", "Ninja", "-S", tree.parent, "-B", tree),
             f"-DCMAKE_C_COMPILER={self.root}/gcc",
-            f"-DCMAKE_PREFIX_PATH={self.prefix}",
+            f"-DCMAKE_PREFIX_PATH={self.prefix};{self.root}",
             *(f"-D{name}={value}" for name, value in CURL_OPTIONS.items()),
         )
         run("ninja", "-C", tree, "-j", jobs)

@@ -12,6 +12,8 @@ from node import equal, run, Skipped
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
 PACK_SECONDS = 300
+# No library had expired on this day, so tests do not depend on the calendar.
+PACK_DATE = "2027-01-01"
 
 
 def need(*tools):
@@ -34,7 +36,7 @@ def pack(kind, binary):
     made = run(SOURCES / "scripts" / "package", kind, binary,
                str(keep_until_exit("praetor-packages-")), seconds=PACK_SECONDS,
                DPKG_DEB_COMPRESSOR_TYPE="gzip", DPKG_DEB_COMPRESSOR_LEVEL="1",
-               XZ_OPT="-0").ok()
+               XZ_OPT="-0", PRAETOR_PACKAGE_DATE=PACK_DATE).ok()
     return pathlib.Path(made.out.splitlines()[-1])
 
 
