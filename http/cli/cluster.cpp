@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/effects.hpp"
+#include "http/cli/libraries.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
@@ -174,6 +175,9 @@ int reload(call& c) {
 }
 
 int version(call& c) {
+  bool with_libraries = false;
+  c.flags.boolean("libraries", with_libraries,
+                  "Also list the versions of third-party libraries.");
   if (auto code = c.parse())
     return *code;
   if (!c.wants_json()) {
@@ -187,13 +191,15 @@ int version(call& c) {
     // Last, because scripts find the other lines by their position.
     if (!c.self.commit.empty())
       c.say("Revision " + c.self.commit);
-    return c.say("");
+    return c.say(with_libraries ? "\n" + libraries_text() : "");
   }
   auto [number, prerelease] = split_version(c.self.version);
   json::value about{{"Version", number},
                     {"Revision", c.self.commit},
                     {"Prerelease", prerelease},
                     {"RPC", {{"Default", 2}, {"Min", 2}, {"Max", 3}}}};
+  if (with_libraries)
+    add_libraries(about.as_object());
   return c.say(indented(about, "   "));
 }
 

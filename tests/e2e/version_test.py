@@ -4,9 +4,10 @@
 import json
 import shutil
 import sys
+from pathlib import Path
 
 from builds import need
-from node import contains, equal, main, run, test
+from node import check, contains, equal, main, run, test
 from packages import SOURCES
 
 
@@ -18,6 +19,27 @@ def printed(binary):
     equal(about["Version"], number)
     equal(lines[0], f"Praetor v{number}")
     equal(lines[3:], [f"Revision {about['Revision']}", ""])
+
+
+@test("-libraries lists the versions that the program uses")
+def libraries(binary):
+    def version(*flags):
+        return run(binary, "version", *flags).ok().out
+
+    about = json.loads(version("-libraries", "-format=json"))
+    rows = [list(entry.values()) for entry in about.pop("Libraries")]
+    is_portable = about.pop("Portable")
+    equal(about, json.loads(version("-format=json")))
+    table = version("-libraries").removeprefix(version()).split("\n\n")[0]
+    equal([line.split() for line in table.splitlines()[1:]], rows)
+    check({"curl", "openssl"} <= {row[0] for row in rows}, table)
+    if is_portable:
+        dist = (Path(binary).parents[1] / "lib").resolve().parent
+        parts = json.loads((dist / "manifest.json").read_text())["components"]
+        equal(rows, sorted([p["name"], p["version"], p["purl"]] for p in parts))
+        return
+    for name, number, path in rows:
+        check(number.encode() in Path(path).read_bytes(), f"{name} {number}")
 
 
 @test("the commit is that of the checkout or the archive", extended=True)
