@@ -209,6 +209,25 @@ def global_servers(binary):
               "Global: 192.0.2.53", "servers")
 
 
+@test("systemd before 246 gets a notice instead of the DNS setting")
+def old_systemd(binary):
+    # The system has a newer systemd, so only the reported version is old.
+    wrapper = ('#!/bin/sh\n[ "$1" = --version ] || exec /bin/systemctl "$@"\n'
+               'echo "systemd 245 (245.4-4ubuntu3)"')
+    settings = "resolvectl dns && resolvectl domain"
+    with Machine(system(binary)) as machine:
+        machine.run("apt-get install -y systemd-resolved && "
+                    "apt-get install -y ./build/praetor_*.deb").ok()
+        contains(machine.run(settings).ok().out, "~consul")
+        machine.run(f"echo '{wrapper}' >/usr/sbin/systemctl && "
+                    "chmod +x /usr/sbin/systemctl").ok()
+        upgrade = machine.run("apt-get install -y ./build/newer.deb").ok()
+        contains(upgrade.out, "older than version 246")
+        equal(re.findall("consul|8600", machine.run(settings).ok().out), [])
+        machine.run("systemctl is-active praetor && apt-get purge -y praetor "
+                    "&& ! ls /etc/systemd/resolved.conf.d/praetor.conf").ok()
+
+
 @test("lintian and shellcheck find no errors")
 def linters(binary):
     need("lintian", "shellcheck")
