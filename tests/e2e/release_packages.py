@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """The results of `scripts/package all`, installed as the manual describes.
-The binary is the portable build for x86_64; that for aarch64 is beside it."""
+The binary is the portable build for x86_64; that for aarch64 is beside it.
+PRAETOR_PACKAGES may name a directory that already has their packages."""
 
 import functools
 import json
+import os
 import pathlib
 import shlex
 
@@ -11,8 +13,10 @@ import builds
 from images import extract_image, running
 from machine import Machine, System, enter, first_child, main_pid
 from markdown_page import Page
-from node import Skipped, check, contains, equal, main, run, test, until
-from packages import PACK_SECONDS, SOURCES, keep_until_exit, need
+from node import (Skipped, check, contains, equal, has_enrollment, main, run,
+                  test, until)
+from packages import PACK_DATE, PACK_SECONDS, SOURCES, keep_until_exit, need
+from release_upgrade import check_enrolled_upgrade
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 ELF_MACHINES = {"x86_64": 62, "aarch64": 183}
@@ -42,10 +46,13 @@ done
 @functools.cache
 def release(binary):
     need("dpkg", "meson")
+    if given := os.environ.get("PRAETOR_PACKAGES"):
+        return pathlib.Path(given).resolve()
     foreign = pathlib.Path(binary).parents[3] / "aarch64/dist/bin/praetor"
     directory = keep_until_exit("praetor-release-")
     package = SOURCES / "scripts/package"
-    run(package, "all", binary, foreign, directory, seconds=1800).ok()
+    run(package, "all", binary, foreign, directory, seconds=1800,
+        PRAETOR_PACKAGE_DATE=PACK_DATE).ok()
     return directory
 
 
@@ -264,7 +271,9 @@ def released_package(released, home):
     if run("git", "-C", SOURCES, "cat-file", "-e", commit).code:
         raise Skipped(f"this repository lacks the commit {commit}")
     shell(home, f"git -C {SOURCES} archive {commit} | tar -x")
-    return shell(home, f"XZ_OPT=-0 scripts/package deb {released} .").strip()
+    settings = f"XZ_OPT=-0 PRAETOR_PACKAGE_DATE={PACK_DATE}"
+    paths = shell(home, f"{settings} scripts/package deb {released} .")
+    return paths.splitlines()[-1]
 
 
 def check_writes(machine):
@@ -309,6 +318,18 @@ def rolling_upgrade(binary, home, released):
         machine.run("grep '^bootstrap_expect = 3' /etc/praetor.d/*.hcl").ok()
         tag = "+praetor." + identity(binary)[0]
         until(tag, lambda: machine.run("praetor members").out.count(tag) == 3)
+
+
+@test("a cluster from `cluster init` upgrades under writes and DNS queries")
+def enrolled_upgrade(binary, home, released):
+    need("dig")
+    if not has_enrollment(released):
+        raise Skipped("the release has no `cluster init`")
+    packed = pathlib.Path(released_package(released, home))
+    old = packed.rename(home / "old.deb")
+    new = artifact(binary, "praetor_*_amd64.deb")
+    hosts = System([old, new], ["/root/build/old.deb"])
+    check_enrolled_upgrade(hosts, home, identity(binary)[0])
 
 
 if __name__ == "__main__":
