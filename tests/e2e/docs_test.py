@@ -16,7 +16,9 @@ while the agent refuses the connection.
 `<!-- file: NAME -->` before a block saves the block as NAME. Other `hcl`
 blocks must pass `praetor validate`. `<!-- not run: REASON -->` exempts a
 block, and is required before an `sh` block. `<!-- continues: PAGE -->` runs the
-examples of another page first, in the same shell."""
+examples of another page first, in the same shell.
+
+In the generated references, only the links are checked."""
 
 import argparse
 import contextlib
@@ -29,6 +31,10 @@ from node import contains, equal, main, run, test, until
 from packages import SOURCES
 
 DOCS = SOURCES / "docs"
+GENERATED = [DOCS / "reference" / name
+             for name in ("cli.md", "http.md", "settings.md")]
+PAGES_WITH_HISTORY = [DOCS / "upgrade.md", DOCS / "contributing.md",
+                      DOCS / "reference" / "release-differences.md"]
 SHELL_LANGUAGES = ("sh", "bash", "shell", "shell-session")
 READ = re.compile(
     r"(\w+=\S* +)*(\w+=\"?\$\()?("
@@ -184,12 +190,12 @@ def complete_index():
           "pages that docs/README.md lacks")
 
 
-@test("only the upgrade page describes earlier releases to users")
+@test("only the pages on upgrades describe earlier releases to users")
 def no_history():
     history = re.compile(r"\b(earlier|older|previous)\s+releases?\b|"
                          r"\breleases?\s+without\b", re.IGNORECASE)
-    equal([path.name for path in sorted(DOCS.glob("*.md"))
-           if path.name not in ("upgrade.md", "contributing.md")
+    equal([str(path.relative_to(DOCS)) for path in sorted(DOCS.rglob("*.md"))
+           if path not in GENERATED + PAGES_WITH_HISTORY
            and history.search(path.read_text())], [], "pages with history")
 
 
@@ -205,7 +211,7 @@ def add_page_tests():
         SOURCES / "README.md", *sorted(DOCS.rglob("*.md"))]
     test("relative links and anchors resolve")(lambda: check_links(paths))
     for path in paths:
-        if path.parent != DOCS / "reference":
+        if path not in GENERATED:
             test(f"the examples of {path.relative_to(SOURCES)} work as shown",
                  extended=True)(page_test(path))
 
