@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures three servers at several sizes, for the table in docs/cluster.md."""
+"""Measures three servers at several sizes, for docs/reference/cluster.md."""
 
 import os
 import time
