@@ -1,13 +1,19 @@
-# docs/kubernetes.md describes these values.
+# docs/kubernetes.md explains how to install and operate this chart.
 image:
+  # The images with and without a shell both work.
   repository: praetor
+  # Defaults to the chart's version. Set it to install from the source tree.
   tag: ""
   pullPolicy: IfNotPresent
+  # Names of Secrets.
   pullSecrets: []
 
+# Cannot change after the installation.
 datacenter: dc1
+# The DNS domain of Kubernetes.
 clusterDomain: cluster.local
 
+# Set the IDs to null if your platform assigns them.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 100
@@ -18,16 +24,33 @@ podSecurityContext:
     type: RuntimeDefault
 
 server:
+  # 1, 3, 5 or 7. With 0, the cluster pauses and keeps its data. After a pause,
+  # return to the previous number before you scale down.
   replicas: 3
+  # With "required", servers never share a node.
   antiAffinity: preferred
+  # The size and class of each server's volume. They cannot change later.
   storage: 10Gi
   storageClass: ""
   backups:
+    # An s3:// URL. Defaults to the server's volume. Set snapshot.interval and
+    # snapshot.retain in server.config.
     path: ""
+    # A Secret with environment variables, such as AWS_ACCESS_KEY_ID and
+    # AWS_SECRET_ACCESS_KEY. Restart the pods after you change it.
     credentialsSecret: ""
+    # A Secret whose entry "key" encrypts the backups. To stop encrypting, also
+    # set snapshot.encryption_key_file to "" in server.config.
     encryptionKeySecret: ""
+  # For a cloud role instead of static credentials.
   serviceAccountAnnotations: {}
+  # Further agent settings, such as "log_level: debug". A change restarts the
+  # pods. They appear in pod annotations, so put secrets into configSecret.
+  # The chart rejects advertise_addr, bootstrap, bootstrap_expect, data_dir,
+  # datacenter, encrypt, leave_on_terminate, node_name and server.
   config: {}
+  # A Secret with further .hcl or .json files. Restart the pods after you
+  # change it.
   configSecret: ""
   resources:
     requests: {cpu: 100m, memory: 128Mi}
@@ -36,6 +59,7 @@ server:
   tolerations: []
   priorityClassName: ""
 
+# A client agent on every node. The values mean the same as for servers.
 client:
   enabled: false
   config: {}
@@ -47,11 +71,13 @@ client:
   tolerations: []
   priorityClassName: ""
 
+# The Service for DNS.
 dns:
   type: ClusterIP
   clusterIP: ""
   annotations: {}
 
+# The Service for the HTTP API and the web UI.
 ui:
   type: ClusterIP
   clusterIP: ""
