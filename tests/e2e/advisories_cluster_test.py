@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Consul's security advisories about several agents: TLS between nodes, and
-ACL tokens in a second datacenter. See docs/advisories.md."""
+ACL tokens in a second datacenter. See docs/reference/advisories.md."""
 
 from advisories import ROOT, Client, acl_settings, grant, start_with_acls
 from cluster import certificates, is_member

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Consul's security advisories about the memory and the connections that a
-client without a token can use up. See docs/advisories.md."""
+client without a token can use up. See docs/reference/advisories.md."""
 
 import contextlib
 import http.client

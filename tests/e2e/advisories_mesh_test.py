@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Consul's security advisories about what Envoy enforces, tested with real
-Envoys. See docs/advisories.md."""
+Envoys. See docs/reference/advisories.md."""
 
 import contextlib
 import http.client

@@ -1,6 +1,17 @@
 #!/usr/bin/env python3
 """Consul's security advisories about the HTTP API of one agent: permissions,
-certificates, and input that crashed a server. See docs/advisories.md."""
+certificates, and input that crashed a server.
+
+docs/reference/advisories.md lists them. Search tests/ for an advisory's ID to
+find its test. These are covered by tests that do not name them:
+
+    CVE-2021-37219                  unit/actors/transport/link_tls_test.cpp
+    CVE-2021-41803                  e2e/auto_config_test.py
+    CVE-2022-3920, CVE-2023-1297    e2e/peer_reads_test.py
+    CVE-2022-29153                  e2e/checks_test.py
+    CVE-2024-10005, CVE-2024-10006  unit/http/xds/
+    CVE-2026-87106                  unit/actors/transport/link_frame_test.cpp
+"""
 
 import json
 import re

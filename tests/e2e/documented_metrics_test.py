@@ -6,9 +6,10 @@ import re
 from node import Node, check, equal, main, test
 from packages import SOURCES
 
-PAGE = SOURCES / "docs" / "monitoring.md"
+PAGE = SOURCES / "docs" / "reference" / "metrics.md"
 PREFIX = "consul."
-ROW = re.compile(r"^\| `([^`]+)` \| (gauge|counter|timer) \|([^|]*)\|",
+# A row lists one or more metrics that have the same type and labels.
+ROW = re.compile(r"^\| (`[^|]+`) \| (gauge|counter|timer) \|([^|]*)\|",
                  re.MULTILINE)
 # A source file can record a metric only if it has one of these words.
 RECORDS_METRICS = re.compile(r"metric|measured|gauge|count_request")
@@ -23,7 +24,9 @@ ROUTE_TIMER = "http.<>"
 
 def documented():
     """Maps each metric's name to its type and its labels."""
-    rows = ROW.findall(PAGE.read_text())
+    rows = [(name, kind, labels)
+            for names, kind, labels in ROW.findall(PAGE.read_text())
+            for name in re.findall(r"`([^`]+)`", names)]
     metrics = {re.sub(r"<\w+>", "<>", name):
                (kind, set(re.findall(r"`(\w+)`", labels)))
                for name, kind, labels in rows}
@@ -95,7 +98,7 @@ def same_alerts():
     in_rules = re.findall(r"alert: (\w+).*?severity: (\w+)", rules.read_text(),
                           re.DOTALL)
     check(in_rules, f"{rules} has no alerts")
-    page = (SOURCES / "docs" / "alerts.md").read_text()
+    page = PAGE.read_text()
     on_page = re.findall(r"^\| `(Praetor\w+)` \| (\w+) \|", page, re.MULTILINE)
     equal(sorted(on_page), sorted(in_rules), "alerts and their severities")
 

@@ -119,7 +119,7 @@ def every_query(binary, home):
 @test("alerts fire for certificates, failing jobs and the migration")
 def incidents(home):
     documented = re.sub("[.-]", "_",
-                        (SOURCES / "docs" / "monitoring.md").read_text())
+                        (SOURCES / "docs/reference/metrics.md").read_text())
     background = [
         {"series": f"consul_migration_{name}", "values": "1x10"}
         for name in ("hosts_consul", "lag_ms_to_consul")]

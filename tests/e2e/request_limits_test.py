@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The limits of docs/limits.md on a running agent, and the CPU time of large
-requests within them."""
+"""The limits of docs/reference/limits.md on a running agent, and the CPU time
+of large requests within them."""
 
 import itertools
 import pathlib
@@ -9,7 +9,7 @@ import urllib.parse
 
 from node import Node, check, contains, equal, main, test, until
 
-PAGE = pathlib.Path(__file__).parents[2] / "docs/limits.md"
+PAGE = pathlib.Path(__file__).parents[2] / "docs/reference/limits.md"
 LIMITS = {name: int(value) for name, value in
           re.findall(r"^\| `(\w+)` \| (\d+) ", PAGE.read_text(), re.MULTILINE)}
 ROOT = "0a0a0a0a-1111-4222-8333-0b0b0b0b0b0b"

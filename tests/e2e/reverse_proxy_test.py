@@ -13,7 +13,7 @@ from node import (Node, check, clean_environment, contains, equal, main, run,
                   test, until)
 from ui_pages import browser
 
-MANUAL = pathlib.Path(__file__).parents[2] / "docs/reverse-proxy.md"
+MANUAL = pathlib.Path(__file__).parents[2] / "docs/web-ui.md"
 
 
 @test("the web UI works below a prefix that the agent does not know")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The procedures of docs/secure-running-cluster.md, under writes."""
+"""Securing a running cluster as in docs/by-hand.md, under writes."""
 
 import contextlib
 import threading
