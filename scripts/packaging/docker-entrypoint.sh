@@ -1,6 +1,6 @@
 #!/bin/sh
 # The entry point of the image with a shell. It accepts the arguments and the
-# variables of Consul's image; docs/install.md lists them. The agent itself
+# variables of Consul's image (docs/reference/platforms.md). The agent itself
 # reads the *_LOCAL_CONFIG and *_INTERFACE variables and reaps orphans as PID 1,
 # so this script needs no writable file system and no init process.
 set -euf

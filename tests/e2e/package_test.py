@@ -34,10 +34,10 @@ def newer(package):
     return made
 
 
-def documented_commands(example=0):
-    """The commands of an example in the installation guide."""
-    page = Page(SOURCES / "docs" / "install.md")
-    return page.commands(page.blocks[example])
+def documented_commands(name="install.md"):
+    """The commands of the first example on a page of the manual."""
+    page = Page(SOURCES / "docs" / name)
+    return page.commands(page.blocks[0])
 
 
 def install(machine, commands=None):
@@ -90,7 +90,7 @@ def first_start(binary):
             retry_join = ["127.0.0.2"]
             retry_interval = "1s"
             snapshot { path = "/var/backups/praetor" }' >my-cluster.hcl""").ok()
-        commands = documented_commands(1)
+        commands = documented_commands("reference/platforms.md")
         install(machine, commands[:2])
         equal(machine.run("ls -A /var/lib/praetor").ok().out, "", "the data")
         machine.run("systemd-run praetor agent -server -bootstrap-expect=2 "

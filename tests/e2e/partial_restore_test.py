@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Each kind of `snapshot restore -only` does what docs/backup.md says."""
+"""Each kind of `snapshot restore -only` does what the manual says."""
 
 from node import contains, equal, main, test, text64
 from stored_state import Server, equal_records

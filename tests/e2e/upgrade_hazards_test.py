@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`validate` and `doctor` find the hazards that docs/upgrade.md says they do,
+"""`validate` and `doctor` find the hazards of an upgrade (docs/upgrade.md)
 before any agent is upgraded."""
 
 import json

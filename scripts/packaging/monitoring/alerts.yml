@@ -105,7 +105,7 @@ groups:
           summary: >-
             The TLS CA of {{ $labels.instance }} expires within 30 days.
           action: >-
-            Replace the CA (see certificates.md in the manual).
+            Replace the CA (see reference/enrollment.md in the manual).
       - alert: PraetorMeshRootExpiring
         expr: min(consul_mesh_active_root_ca_expiry) < 2592000
         labels: {severity: warning}
