@@ -182,7 +182,7 @@ struct runner {
     int failed = options.child_exit_code ? 2 : 0;
     if (!started) {
       c.refuse("Error starting handler: " + started.failure().text);
-      return failed;
+      return options.child_exit_code ? failed : 1;
     }
     const auto& held = monitor.emplace(mine, options.monitor_retry);
     while (!stop_requested() && !held.lost() && !session.lost() &&

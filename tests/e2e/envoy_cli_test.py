@@ -61,7 +61,7 @@ def ready_listener(binary):
                            "-admin-bind=127.0.0.2:0")["listeners"], [])
     for flag in ("-envoy-ready-bind-port=7", "-prometheus-cert-file=a",
                  "-prometheus-backend-port=a", "-prometheus-scrape-path=a",
-                 "-grpc-ca-path=missing"):
+                 "-grpc-ca-path=missing", "-grpc-addr=127.0.0.1:x"):
         result = node.cli("connect", "envoy", "-gateway=ingress", "-bootstrap",
                           flag)
         equal(result.code, 1, flag)

@@ -82,4 +82,14 @@ def frozen_agent(binary):
             until_commands_exit(holder)
 
 
+@test("lock fails and releases the lock if its command cannot start")
+def cannot_start(binary, home):
+    node = Node(binary).start()
+    for flags, code in ([], 1), (["-child-exit-code"], 2):
+        equal(node.cli("lock", "-shell=false", *flags, "a",
+                       str(home / "missing")).code, code)
+        equal(node.http("GET", "/v1/kv/a/.lock").status, 404)
+    equal(node.cli("lock", "a", "exit 127").code, 0, "a command that ran")
+
+
 main()

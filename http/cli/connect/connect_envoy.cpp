@@ -100,7 +100,8 @@ status add_agent(const client::client& api, const envoy_options& how,
                      : how.grpc_address;
   auto place = address ? parse_place(*address) : address.failure();
   if (!place)
-    return place.failure();
+    return how.grpc_address.empty() ? place.failure()
+                                    : named("-grpc-addr", place.failure());
   to.agent = *place;
   // HOST:PORT and unix:// do not say whether to use TLS, so the CA flags do.
   bool is_named_secure = has_grpc_ca && !how.grpc_address.empty() &&
