@@ -140,7 +140,8 @@ function draw_one(view) {
       ...Object.entries(node.TaggedAddresses || {}).map(([name, value]) =>
         [`Address (${name})`, shown(value)]),
       ...Object.entries(node.Meta || {}).map(([name, value]) => [name, value && shown(value)])),
-    row(order_buttons(view, node.Node, node.Checks)),
+    row(order_buttons(view, node.Node, node.Checks, null,
+      node.Services.some(service => service.ID === 'consul'))),
     h('h2', null, 'Node checks'),
     check_list(node.Checks.filter(check => !check.ServiceID), view.witness),
     external_checks(view),

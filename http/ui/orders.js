@@ -8,7 +8,7 @@ import { button, dialog, field, form, notice, submit_row } from './parts.js';
 import { may_write } from './permissions.js';
 
 // `checks` are those of the node; without a service, the node itself is meant.
-export function order_buttons(view, node, checks, service) {
+export function order_buttons(view, node, checks, service, is_server) {
   if (!(service ? may_write('service', service.Service) : may_write('node', node))) return null;
   const what = service ? `instance “${service.ID}”` : `node “${node}”`;
   const give = (verb, query) =>
@@ -38,6 +38,8 @@ export function order_buttons(view, node, checks, service) {
     field(label, { name, type: 'number', min, max: '65535', required: true, initial });
   const runs = checks.some(
     one => one.CheckID === 'serfHealth' && !one.ServiceID && one.Status === 'passing');
+  // A running server rejects the order to leave.
+  const can_deregister = service || !runs || (!is_server && may_write('agent', node));
   return [
     in_maintenance(checks, service?.ID) ? button('End maintenance', end)
       : button('Start maintenance …', ask({
@@ -51,7 +53,7 @@ export function order_buttons(view, node, checks, service) {
       fields: () => [weight('While passing', 'if-passing', '1', service.Weights?.Passing),
         weight('While warning', 'if-warning', '0', service.Weights?.Warning)],
       submit: 'Set weights', done: `The weights of ${what} are set.` })),
-    (service || !runs || may_write('agent', node)) && button('Deregister …', ask({
+    can_deregister && button('Deregister …', ask({
       verb: 'deregister', title: `Deregister ${what}?`,
       text: service ? 'Its checks are also removed. An instance from a file returns on reload.'
         : `${runs ? 'Its agent leaves the cluster and shuts down. ' : ''}All its services, `

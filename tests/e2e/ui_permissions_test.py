@@ -19,6 +19,7 @@ PAGES = [
     ("kv/db/", "lock", FOLDER | {"Delete all …"}, set()),
     ("kv/db/lock", "Change history", KEY | {"Release the lock …"}, set()),
     ("nodes/h", "Node checks", ORDERS, set()),
+    ("nodes/s1", "holder", {"Start maintenance …", "Destroy …"}, set()),
     ("services/web", "10.0.0.1", *[ORDERS | {"Weights …"}] * 2),
     ("coordination", "holder", {"Destroy …"}, set()),
     ("coordination/locks", "db/lock", {"Release …"}, set()),
