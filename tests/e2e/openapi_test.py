@@ -196,6 +196,13 @@ def _(binary):
             equal(node.http(method, where).status, 405, f"{method} {where}")
 
 
+@test("the check of permissions is described with its datacenter")
+def _(binary):
+    paths = Node(binary).start().get("/v1/openapi.json")["paths"]
+    parameters = paths["/v1/internal/acl/authorize"]["post"]["parameters"]
+    check({"$ref": "#/components/parameters/dc"} in parameters, parameters)
+
+
 @test("the log is followed as described")
 def _(binary):
     node = prepare(binary)
