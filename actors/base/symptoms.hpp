@@ -35,10 +35,18 @@ inline constexpr std::int64_t hung_seconds = 8; // more than rpc_hold_timeout
 
 enum class lookup_kind : std::uint8_t { name, key };
 
-/// Returns whether this lookup has no result, but had one in the last hour.
-/// Its hash may displace another, which is then forgotten.
+/// Returns whether this lookup has no result, but had one in the last hour, or
+/// for a key in the last five minutes. Its hash may displace another, which is
+/// then forgotten.
 bool has_vanished(lookup_kind kind, std::uint64_t hash, bool has_result,
                   instant now);
+/// Returns whether the latest lookup of this name found that it had vanished.
+bool is_still_missing(std::uint64_t hash, instant now);
+
+using waiting_lookup = std::shared_ptr<const health::request_sample>;
+/// A blocking query for a vanished name has no outcome for minutes. While any
+/// result of this call exists, one empty lookup is counted every second.
+waiting_lookup expect_name(health::request_sample sample);
 
 void note_link(const std::string& peer, health::link_fault fault);
 /// DeregisterCriticalServiceAfter has removed this instance.

@@ -59,6 +59,7 @@ void write_observations(byte_writer& out, const observations& seen) {
   });
   each(seen.expired_instances, write_name);
   each(seen.transfer_terms, [&](std::uint64_t term) { out.varint(term); });
+  out.varint(seen.first_term);
 }
 
 bool read_observations(byte_reader& in, observations& seen) {
@@ -74,9 +75,11 @@ bool read_observations(byte_reader& in, observations& seen) {
   auto read_link = [&] {
     return link_sample{read_name(), link_fault{in.u8()}, in.u8()};
   };
-  return fill(seen.links, read_link) &&
-         fill(seen.expired_instances, read_name) &&
-         fill(seen.transfer_terms, [&] { return in.varint(); });
+  const bool is_valid = fill(seen.links, read_link) &&
+                        fill(seen.expired_instances, read_name) &&
+                        fill(seen.transfer_terms, [&] { return in.varint(); });
+  seen.first_term = in.varint();
+  return is_valid;
 }
 
 std::string write_report(const agent_report& report) {

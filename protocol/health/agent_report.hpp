@@ -62,6 +62,8 @@ struct observations {
   std::vector<link_sample> links;             // the newest first
   std::vector<std::string> expired_instances; // IDs; critical for too long
   std::vector<std::uint64_t> transfer_terms;
+  /// Transfers up to this term may be forgotten. 0: all may be.
+  std::uint64_t first_term = 0;
   bool operator==(const observations&) const = default;
 };
 

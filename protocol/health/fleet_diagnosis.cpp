@@ -2,8 +2,10 @@
 
 #include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/health/request_window.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace praetor::health {
 namespace {
@@ -51,6 +53,19 @@ std::vector<problem_group> merge_levels(std::vector<problem_group> groups) {
       merged.push_back(std::move(group));
   }
   return merged;
+}
+
+// A status 500 is often the client's own mistake. If the client's agent reports
+// it, the server that has only responded is not named as well.
+std::vector<problem_group> without_echoes(std::vector<problem_group> groups) {
+  std::set<std::string> echoes;
+  for (const auto& group : groups)
+    if (group.problem.check == "requests")
+      echoes.insert(group.problem.what + std::string(forwarded_suffix));
+  std::erase_if(groups, [&](const problem_group& group) {
+    return echoes.contains(group.problem.what);
+  });
+  return groups;
 }
 
 // The rules for these jobs have more details than the job's record.
@@ -169,7 +184,7 @@ std::optional<finding> find_overriding_problem(const cluster_facts& facts) {
 
 void judge_reports(const cluster_facts& facts, std::vector<finding>& out) {
   const auto known = out;
-  for (const auto& group : merge_levels(facts.fleet.groups)) {
+  for (const auto& group : without_echoes(merge_levels(facts.fleet.groups))) {
     const auto& problem = group.problem;
     if (std::ranges::any_of(
             known, [&](const auto& other) { return restates(problem, other); }))

@@ -34,6 +34,11 @@ void observer::add_transfer_term(std::uint64_t term) {
     transfers_.erase(transfers_.begin());
 }
 
+void observer::add_first_term(std::uint64_t term) {
+  if (term > 0 && (first_term_ == 0 || term < first_term_))
+    first_term_ = term;
+}
+
 observations observer::current(instant now) const {
   observations seen;
   for (auto link = links_.rbegin(); link != links_.rend(); ++link)
@@ -45,6 +50,7 @@ observations observer::current(instant now) const {
     if (now - at < std::chrono::hours(1))
       seen.expired_instances.push_back(id);
   seen.transfer_terms.assign(transfers_.begin(), transfers_.end());
+  seen.first_term = first_term_;
   return seen;
 }
 

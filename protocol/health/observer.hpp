@@ -16,7 +16,10 @@ public:
   void on_terms(std::uint64_t current, std::uint64_t transfer);
   /// Servers learn these from each other, because a restart erases them.
   void add_transfer_term(std::uint64_t term);
+  /// Takes a term since which this server or another has seen all transfers.
+  void add_first_term(std::uint64_t term);
 
+  std::uint64_t first_term() const { return first_term_; }
   const std::set<std::uint64_t>& transfer_terms() const { return transfers_; }
   observations current(instant now) const;
 
@@ -25,6 +28,7 @@ private:
   std::vector<std::pair<instant, std::string>> expired_;
   std::set<std::uint64_t> transfers_;
   std::uint64_t term_ = 0;
+  std::uint64_t first_term_ = 0;
 };
 
 } // namespace praetor::health

@@ -164,6 +164,28 @@ request_sample request_window::commonest(std::size_t channel,
           .client = request_rules::most_frequent(clients[cause])};
 }
 
+// Further names count only if they are also missing in the latest periods.
+void request_window::add_further_names(
+    agent_problem problem, std::size_t channel, instant now,
+    std::vector<agent_problem>& found) const {
+  using namespace request_rules;
+  auto rest = *this;
+  rest.periods_.erase(
+      rest.periods_.begin(),
+      rest.periods_.lower_bound(now.time_since_epoch() / period_length -
+                                quiet_periods));
+  problem.detail.clear();
+  for (int names = 1; names < vanished_names_max; ++names) {
+    for (auto& [number, stored] : rest.periods_)
+      std::erase_if(stored.samples, [&](const auto& entry) {
+        return entry.first.cause == problem.subject;
+      });
+    problem.subject = rest.commonest(channel, request_outcome::vanished).cause;
+    if (!problem.subject.empty())
+      found.push_back(problem);
+  }
+}
+
 std::vector<agent_problem> request_window::problems(const std::string& node,
                                                     instant now) const {
   using namespace request_rules;
@@ -173,6 +195,7 @@ std::vector<agent_problem> request_window::problems(const std::string& node,
     request_sample sample;
     std::size_t worst_channel = 0;
     std::uint64_t most_affected = 0;
+    bool has_own_clients = false;
     for (std::size_t channel = 0; channel < request_channels; ++channel) {
       auto sum = lasting_share(channel, text.outcome, now);
       if (!sum)
@@ -185,6 +208,8 @@ std::vector<agent_problem> request_window::problems(const std::string& node,
                          advice_for(text, typical.cause)});
         continue;
       }
+      has_own_clients |=
+          channel != static_cast<std::size_t>(request_channel::forwarded);
       if (sum->affected > most_affected) {
         most_affected = sum->affected;
         worst_channel = channel;
@@ -205,26 +230,12 @@ std::vector<agent_problem> request_window::problems(const std::string& node,
       problem.subject = std::exchange(sample.cause, {});
     if (!sample.cause.empty())
       problem.what += ": " + sample.cause;
+    if (text.outcome == request_outcome::failed && !has_own_clients)
+      problem.what += forwarded_suffix;
     problem.advice = advice_for(text, sample.cause);
     found.push_back(problem);
-    if (text.outcome != request_outcome::vanished)
-      continue;
-    // Further names count only if they are also missing in the latest periods.
-    auto rest = *this;
-    rest.periods_.erase(
-        rest.periods_.begin(),
-        rest.periods_.lower_bound(now.time_since_epoch() / period_length -
-                                  quiet_periods));
-    problem.detail.clear();
-    for (int names = 1; names < vanished_names_max; ++names) {
-      for (auto& [number, stored] : rest.periods_)
-        std::erase_if(stored.samples, [&](const auto& entry) {
-          return entry.first.cause == problem.subject;
-        });
-      problem.subject = rest.commonest(worst_channel, text.outcome).cause;
-      if (!problem.subject.empty())
-        found.push_back(problem);
-    }
+    if (text.outcome == request_outcome::vanished)
+      add_further_names(std::move(problem), worst_channel, now, found);
   }
   return found;
 }

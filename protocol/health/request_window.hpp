@@ -24,6 +24,9 @@ inline constexpr std::size_t request_outcomes = 5;
 
 inline constexpr span slow_response = std::chrono::seconds(1);
 
+/// Ends the text of a problem if only forwarded requests fail on that server.
+inline constexpr std::string_view forwarded_suffix = ", for other agents";
+
 template <class Count>
 using outcome_table =
     std::array<std::array<Count, request_outcomes>, request_channels>;
@@ -67,6 +70,8 @@ private:
                                      request_outcome outcome,
                                      instant now) const;
   request_sample commonest(std::size_t channel, request_outcome outcome) const;
+  void add_further_names(agent_problem problem, std::size_t channel,
+                         instant now, std::vector<agent_problem>& found) const;
 
   std::map<std::int64_t, period> periods_; // by time
 };

@@ -6,13 +6,16 @@ import contextlib
 import json
 import signal
 
+from acl_setup import create, create_method
 from builds import need, succeed
 from cluster import Cluster
 from doctor_trials import Trial, run_trials, start_lab
 from enrolled import FAST, Host
 from faults import enter_own_network, paused
+from jwt_issuer import AS_ROOT, Issuer, start_with_acls
 from node import Node, check, contains, equal, main, test, until
 from secure_site import READS, ROOT, Site
+from xds_stream import LISTENER, UNAUTHENTICATED, Stream
 
 
 def report(node, *flags):
@@ -45,7 +48,7 @@ def finding(node, name, text, traffic=lambda: None):
 @test("doctor agrees with a probe application under some random faults")
 def trials(binary):
     # Their faults are either harmless or total, whatever the machine's load.
-    run_trials(binary, (22, 26, 44))
+    run_trials(binary, (22, 26, 325))
 
 
 @test("elections and expired instances are remembered, but transfers are not")
@@ -59,9 +62,17 @@ def history(binary):
         found = str(trial.warnings())
         contains(found, "db (0 of 1 remain, was on d)")
         check("elections" not in found, found)
+        lab.do(*(f"{verb} {host}" for verb in ("crash", "restart")
+                 for host in "abc"), "wait leader", "skip 20s")
+        found = str(trial.warnings())
+        check("elections" not in found, found)
         for _ in range(5):
             lab.do("wait leader", "pause leader 3s", "skip 6s")
-        contains(str(trial.warnings()), "unplanned leader elections")
+        for host in "abc":
+            lab.do(f"crash {host}", f"restart {host}", "wait leader",
+                   "skip 25s")
+        for host in "abc":
+            contains(str(trial.warnings(host)), "unplanned leader elections")
 
 
 @test("rejected requests and vanished names are reported with their client, "
@@ -106,6 +117,79 @@ def requests(binary, home):
         "X-Consul-Token": site.token('agent "web1" { policy = "read" }')}).text
     contains(jobs, "status 403")
     check(accessor not in jobs and "shop" not in jobs, jobs)
+
+
+@test("a waiting watch, a prefix and a prepared query report what has vanished")
+def other_lookups(binary, home):
+    server = Node(binary, "-node=server").start()
+    client = Node(binary, "-node=app", f"-retry-join={server.address}",
+                  data_dir=home / "app").start()
+    server.put("/v1/agent/service/register", {"Name": "shop"})
+    server.put("/v1/kv/app/a")
+    query = server.http("POST", "/v1/query", {
+        "Name": "q", "Service": {"Service": "shop"}}).ok().json()["ID"]
+    service = "/v1/health/service/shop"
+
+    def traffic():
+        server.http("GET", "/v1/kv/app/?recurse")
+        server.get(f"/v1/query/{query}/execute?pretty")
+
+    until("the service", lambda: client.get(service))
+    traffic()
+    server.http("DELETE", "/v1/kv/app/a").ok()
+    server.put("/v1/agent/service/deregister/shop")
+    until("no service", lambda: not client.get(service))
+    index = client.http("GET", service).index
+    with client.connect() as watch:
+        watch.sendall(f"GET {service}?index={index} HTTP/1.1\r\n"
+                      "Host: localhost\r\n\r\n".encode())
+        for text in "app: shop", "a KV key or prefix", "a prepared query":
+            found = finding(server, "lookups", text, traffic)
+    check(query not in str(found), "a query's ID is a secret")
+    until("the end", lambda: "lookups" not in report(server), 120, 1)
+
+
+@test("failed gRPC calls, handshakes and writes name only the client's agent")
+def other_failures(binary, home):
+    site = Site(binary, home, size=1)
+    mesh = site.client("mesh").override(ports={"grpc": 8502}).start()
+    web = site.client("web").override(ports={"https": 8501}).start()
+
+    def traffic():
+        with Stream(mesh, "deleted").subscribe(LISTENER) as stream:
+            equal(stream.next(), UNAUTHENTICATED)
+        with web.connect(8501) as plain:
+            plain.sendall(b"GET / HTTP/1.1\r\n\r\n")
+            plain.recv(100)
+        equal(web.http("PUT", "/v1/session/create", {"Node": "x"}).status, 500)
+
+    def has_text(text):
+        traffic()
+        return text in str(site.first.get("/v1/operator/agents"))
+
+    for text in "gRPC calls, mostly from 127.", "forwarded requests":
+        until(text, lambda text=text: has_text(text), 120, 0.5)
+    finding(site.first, "rejected-requests", "web: the TLS handshake", traffic)
+    found = finding(site.first, "requests", "on web: status 500", traffic)
+    check("server0" not in found["requests"], found["requests"])
+
+
+@test("binding rules that admit every login or name nothing are reported")
+def binding_rules(binary, home):
+    node = start_with_acls(binary)
+    create_method(node, Issuer(home, "key"))
+
+    def review_with(kind, name, selector=""):
+        create(node, "binding-rule", AuthMethod="jobs", BindType=kind,
+               BindName=name, Selector=selector)
+        return report(node, f"-token={AS_ROOT['X-Consul-Token']}").get(
+            "acl-setup", "")
+
+    equal(review_with("policy", "global-management", "value.job == ops"), "")
+    equal(review_with("role", "${value.job}"), "")
+    contains(review_with("role", "typo"), "do not exist: typo (jobs)")
+    create(node, "role", Name="admin", Policies=[{"Name": "global-management"}])
+    contains(review_with("role", "admin"), "every login manage ACLs: jobs")
 
 
 @test("mistakes in registrations and ACLs are shown to those who may read them")

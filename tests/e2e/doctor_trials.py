@@ -12,8 +12,10 @@ import random
 import re
 import socket
 import sys
+import tempfile
 import urllib.request
 
+from lab_shim import VERBS, stage, with_shim
 from node import check, dns_decode, dns_question, run
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]
@@ -30,7 +32,7 @@ KINDS = ("votes", "heartbeats", "appends", "snapshots", "forwards", "gossip")
 # Every fault step of the scenario language, and the simulator's compound
 # faults. {s}, {t} and {u} are the servers, and {x} and {y} are any two hosts.
 # The parts of a fault between "/" take turns, one in each second.
-FAULTS = (
+LAB_FAULTS = (
     "cut {x} | {y}", "cut {s} d | {t} {u} e", "cut {x} -> {y}", "isolate {x}",
     "isolate {s}; isolate {t}", "bridge {s}", "isolate {x} / / / heal / /",
     "drop {kind}", "drop {kind} to {x}", "drop next 5 {kind}",
@@ -47,13 +49,19 @@ FAULTS = (
     "disk {s} slow {ms}ms", "disk {s} slow 3s; disk {t} slow 3s",
     "deregister",
 )
+# A server rarely reads its disk, except when it starts.
+SHIM_FAULTS = ("slow_apply {s}", "crash_in_save {s}", "call_error {s}",
+               "read_error {s}; crash {s}; restart {s}")
+FAULTS = LAB_FAULTS + SHIM_FAULTS
 
 
 def draw_faults(seed):
     """Consecutive seeds cover the list. Every third adds a second fault."""
     chance = random.Random(seed)
-    order = random.Random(seed // len(FAULTS)).sample(FAULTS, len(FAULTS))
-    chosen = [order[seed % len(FAULTS)], *chance.sample(FAULTS, seed % 3 == 0)]
+    order = random.Random(seed // len(FAULTS)).sample(
+        LAB_FAULTS, len(LAB_FAULTS)) + list(SHIM_FAULTS)
+    chosen = [order[seed % len(FAULTS)],
+              *chance.sample(LAB_FAULTS, seed % 3 == 0)]
     return [fault.format(
         **dict(zip("stuxy", chance.sample(SERVERS, 3) + chance.sample(HOSTS, 2),
                    strict=True)),
@@ -117,6 +125,7 @@ class Trial:
         self.binary, self.lab = binary, lab
         self.chance = random.Random(seed)
         self.faults = draw_faults(seed)
+        self.shim_flags = []
         self.probe = Probe(lab)
         self.put("kv/probe")
         self.register()
@@ -137,6 +146,8 @@ class Trial:
             try:
                 if step == "deregister":
                     self.put("agent/service/deregister/web")
+                elif step.startswith(VERBS):
+                    self.shim_flags.append(stage(*step.split()))
                 else:
                     self.lab.do(step)
             except (LabError, OSError) as error:
@@ -150,10 +161,10 @@ class Trial:
                     self.attempt(turns[second % len(turns)])
             self.probe.step()
 
-    def warnings(self):
+    def warnings(self, host=None):
         """Runs doctor on any running host, while the probe continues."""
-        host = self.chance.choice([node["Name"] for node in self.lab.nodes()
-                                   if node["State"] == "up"])
+        host = host or self.chance.choice([
+            node["Name"] for node in self.lab.nodes() if node["State"] == "up"])
         with concurrent.futures.ThreadPoolExecutor() as pool:
             doctor = pool.submit(
                 run, self.binary, "doctor", "-format=json",
@@ -179,6 +190,8 @@ class Trial:
 
     def repair(self):
         """Returns false if the lab cannot undo a fault."""
+        for flag in self.shim_flags:
+            flag.unlink()
         self.lab.do("heal", *(f"disk {host} ok" for host in SERVERS))
         for node in self.lab.nodes():
             if node["State"] != "up":
@@ -191,6 +204,9 @@ class Trial:
         self.lab.do("skip 5s")
         self.advance(5)
         self.advance(FAULT_SECONDS + TIMEOUT_SECONDS - 1, self.faults)
+        if len(self.faults) == 1 and self.faults[0].startswith(VERBS):
+            check(any(flag.read_text() for flag in self.shim_flags),
+                  "the fault has not taken effect")
         if self.probe.has_kept_failing():
             found = self.warnings()
             yield "detected", self.names_victim(found), found
@@ -216,7 +232,9 @@ def run_trials(binary, seeds):
     results = collections.defaultdict(list)
     for seed in seeds:
         print(f"seed {seed}: {draw_faults(seed)}", flush=True)
-        with start_lab(binary, seed) as lab:
+        needs_shim = draw_faults(seed)[0].startswith(VERBS)
+        with tempfile.TemporaryDirectory() as home, start_lab(
+                with_shim(binary, home) if needs_shim else binary, seed) as lab:
             for rate, is_right, found in Trial(binary, lab, seed).verdicts():
                 print(f"  {rate if is_right else 'NOT ' + rate}: {found}")
                 results[rate].append(None if is_right else seed)

@@ -72,8 +72,13 @@ def paused(agent):
 
 def with_hanging_disks(binary, home):
     """Returns a wrapper of the binary for which `hung_disk` takes effect."""
-    library = home / "disk.so"
-    compile_library(DISK_SHIM, library)
+    return with_library(binary, home, DISK_SHIM)
+
+
+def with_library(binary, home, source):
+    """Returns a wrapper of the binary that preloads this C code."""
+    library = home / "shim.so"
+    compile_library(source, library)
     wrapper = home / "praetor"
     wrapper.write_text(
         '#!/bin/sh\n'

@@ -163,8 +163,7 @@ class Release:
 
     def until_doctor_passes(self):
         try:
-            # Repeated elections are a warning for five minutes.
-            until("helm test", lambda: helm("test praetor").code == 0, 360, 3)
+            until("helm test", lambda: helm("test praetor").code == 0, 90, 3)
         except AssertionError:
             helm("test praetor --logs").ok()
 

@@ -30,10 +30,14 @@ cluster_review prepare_review(const agent_context& context,
       .datacenter = context.config().datacenter,
       .now = static_cast<wall_ns>(context.wall_ms() * 1'000'000),
       .has_acls = context.access != nullptr,
-      .transfer_terms = monitor.observer().transfer_terms()};
+      .transfer_terms = monitor.observer().transfer_terms(),
+      .first_term = monitor.observer().first_term()};
   // The state of a starting server lacks records that it would report as lost.
-  auto state = raft.has_caught_up() ? context.published->state.newest().shared()
-                                    : nullptr;
+  // An idle follower never learns that it has caught up.
+  auto state = context.published->state.newest().shared();
+  if (!raft.has_caught_up() &&
+      (!raft.had_leader() || state->applied < raft.recovered_index()))
+    state = nullptr;
   return [review, state, rights, leadership = raft.current_leadership(),
           fleet = monitor.fleet().observed(context.time->now())]() mutable {
     for (const auto& [node, report] : fleet)

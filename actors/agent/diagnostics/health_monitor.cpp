@@ -198,6 +198,8 @@ void health_monitor::collect_symptoms() {
   }
   const auto raft = context_->published->raft.current_leadership();
   observer_.on_terms(raft->in_term, raft->transfer_term);
+  if (raft->leader_known)
+    observer_.add_first_term(raft->in_term);
 }
 
 void health_monitor::collect_problems() {
@@ -301,9 +303,13 @@ void health_monitor::send_report(const std::string& server) {
 
 std::string health_monitor::on_report(std::string_view bytes) {
   auto report = health::decode_report(bytes);
-  if (report && servers_.contains(report->node))
+  if (report && servers_.contains(report->node)) {
     for (auto term : report->seen.transfer_terms)
       observer_.add_transfer_term(term);
+    // A starting server rejects the transfers of terms that it has not reached.
+    if (observer_.first_term() > 0)
+      observer_.add_first_term(report->seen.first_term);
+  }
   if (!report || report->node == context_->node_name() ||
       !fleet_.accept(*std::move(report), context_->time->now()))
     return {};

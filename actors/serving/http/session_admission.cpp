@@ -40,7 +40,11 @@ bool admit_active_request(http_session_state& session, const open_request& call,
       (services.has_no_state ||
        defers_to_leader(routed.placement.node, services.readers->source()));
   session.usage.count(services, request, routed, !is_forwarded);
-  session.outcome.on_routed(request, routed, session.usage.client());
+  if (session.outcome.on_routed(services, request, routed,
+                                session.usage.client()))
+    session.outcome.await_name(services,
+                               {.address = session.stream->peer_address()},
+                               session.usage.client(), request);
   if (throttle_request(call, services, request, routed, token))
     return false;
   auto denial = admit_request(services, request, routed, *session.stream,

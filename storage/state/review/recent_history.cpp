@@ -42,19 +42,33 @@ void review_elections(const state& current, const review_context& context,
   constexpr std::size_t elections_min = 4; // as in the packaged alert
   std::vector<wall_ns> ages;
   std::set<std::string> deposed;
+  // The servers forget their transfers if all of them are down at once.
+  std::size_t unexplained = 0;
   each_recent(current, context, {change_kind::leader}, [&](const change& won) {
     const auto* before = won.old<model::raft_server>();
     const auto* after = won.now<model::raft_server>();
     if (!before || !after || before->in_term == after->in_term ||
         context.transfer_terms.contains(after->in_term))
       return;
+    if (context.first_term == 0 || after->in_term <= context.first_term) {
+      ++unexplained;
+      return;
+    }
     ages.push_back(context.now - won.at);
     deposed.insert(before->name.empty() ? before->address : before->name);
   });
   // A single server elects itself at each start.
-  if (ages.size() < elections_min ||
+  if (ages.size() + unexplained < elections_min ||
       current.journal.roster().servers.size() < 2)
     return;
+  if (ages.size() < elections_min) {
+    out.push_back(
+        {severity::note, "elections",
+         "The leader changed repeatedly in the last hour. The servers have "
+         "restarted, so it is unknown whether that was planned.",
+         "For the times, run: praetor changes -kind=leader -since=1h"});
+    return;
+  }
   const bool is_ongoing =
       ages.front() < 5 * minute && ages[elections_min - 1] < 10 * minute;
   add_listing(

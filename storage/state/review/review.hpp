@@ -17,6 +17,8 @@ struct review_context {
   bool has_acls = false;
   /// The Raft terms that a leadership transfer has started.
   std::set<std::uint64_t> transfer_terms = {};
+  /// Transfers up to this term may be missing there. 0: all may be.
+  std::uint64_t first_term = 0;
   /// The nodes and IDs that DeregisterCriticalServiceAfter has removed.
   std::set<std::pair<std::string, std::string>> expired_instances = {};
 

@@ -22,7 +22,7 @@ TEST_CASE("a report is bounded and escaped, and a truncated one is rejected") {
   auto bytes = encode_report({"a", "id", {problem("\x1b\n\xff")}});
   CHECK(decode_report(bytes).value_or(agent_report()).problems ==
         std::vector{problem(R"(\x1b \xff)")});
-  const auto older_size = bytes.size() - 5; // without details and observations
+  const auto older_size = bytes.size() - 6; // without details and observations
   for (std::size_t size = 0; size < bytes.size(); ++size)
     CHECK(decode_report(bytes.substr(0, size)).has_value() ==
           (size == older_size));
