@@ -62,6 +62,9 @@ inline action read(const call& c, model::query_kind kind,
       out.query.near == "_agent" || out.query.by_locality;
   if (is_near_agent)
     out.query.near = c.node.node_name;
+  // A node of this datacenter may have the name of the remote agent.
+  if (out.query.by_locality && c.from.find_header(datacenter_header))
+    out.query.near.clear();
   if (rules.passing && c.from.has_query("passing")) {
     auto value = c.from.query_value("passing");
     auto on = value.empty() ? std::optional(true) : parse_bool(value);

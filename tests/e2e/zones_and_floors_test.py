@@ -77,6 +77,21 @@ def defaults(binary, home):
     site.until_dns("b", f"a2 a3 {B} {C} c4")
 
 
+@test("?near=_zone ignores a remote node with the name of the agent")
+def remote_namesake(binary):
+    far = Node(binary, "-datacenter=far", "-node=same", config={
+        "locality": {"region": "east", "zone": "b"}}).start()
+    near = Node(binary, "-node=same", f"-retry-join-wan={far.address}").start()
+    for zone in "ab":
+        far.put("/v1/agent/service/register", {
+            "Name": "api", "ID": zone,
+            "Locality": {"Region": "east", "Zone": zone}})
+    path = f"/v1/{HEALTH}?near=_zone&dc=far"
+    until("the local order", lambda: ids(far.get(path)) == "b a")
+    until("the federation", lambda: near.http("GET", path).status == 200)
+    equal(ids(near.get(path)), "a b")
+
+
 @test("proxies without an agent share a plan only within their zone")
 def agentless(binary):
     server = Node(binary, config=pods.SERVER).start()

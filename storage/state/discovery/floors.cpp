@@ -208,7 +208,10 @@ void floor_table::review(const catalog_table& catalog,
   if (auto known = members_.get(key).instance;
       known &&
       (!is_covered || floor_pool_key(*known) != floor_pool_key(*current))) {
-    withdraw(key, at);
+    if (current)
+      uncount(key, at);
+    else
+      withdraw(key, at);
     changes_.erase(index_key(members_.get(key).changed) + key);
     members_.erase(key);
   }
@@ -229,6 +232,9 @@ void floor_table::review(const catalog_table& catalog,
   const bool has_host_returned =
       before == standing::host_down && health == standing::critical;
   auto since = has_host_returned ? failing_since_.get(key) : at;
+  // One that returns must not displace those that were healthy more recently.
+  if (before == standing::uncounted && health == standing::critical)
+    since = 1;
   uncount(key, at);
   count(key, health, since);
 }

@@ -85,6 +85,12 @@ TEST_CASE_FIXTURE(fixture, "a failing instance counts again when it returns") {
   run(model::catalog_deregister{"b", "", "_node_maintenance"});
   report("acd", "critical");
   CHECK(held() == "ab");
+  report("e", "passing");
+  report("e", "critical");
+  run(set_floor(1));
+  run(model::catalog_deregister{"a", "", ""});
+  report("a", "critical");
+  CHECK(held() == "e");
 }
 
 TEST_CASE_FIXTURE(fixture, "a floor that is set in a total failure holds") {
