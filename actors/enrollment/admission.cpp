@@ -65,7 +65,8 @@ status check_name_is_free(const storage::state& state,
   auto in_use = [&](errc code, const char* holder) {
     return fail(code, "the node name \"" + request.node +
                           "\" is already in use by " + holder +
-                          "; set another one with -node");
+                          "; set another one with -node, or retry in a minute "
+                          "if that host has just failed");
   };
   auto host = storage::find_host_by_name(state, request.node);
   const bool is_enrolled = host && host->revoked_at == 0;

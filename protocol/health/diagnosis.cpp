@@ -28,8 +28,9 @@ constexpr std::uint64_t reached = 98;
 
 constexpr const char* blocked_sync_advice =
     "Search the agent's log for \"blocked by ACLs\". Register each "
-    "service with a token that has service:write, and give the agent a "
-    "token with node:write: praetor acl set-agent-token agent TOKEN";
+    "service with a token that has service:write. Only if the log names the "
+    "node itself, give the agent a token with node:write: praetor acl "
+    "set-agent-token agent TOKEN";
 
 using findings = std::vector<finding>;
 

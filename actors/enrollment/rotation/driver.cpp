@@ -47,7 +47,7 @@ constexpr job_kind rotation_job{
     .problem = "A key rotation or a revocation cannot finish",
     .advice =
         "Check the logs of the named hosts. The leader continues by itself "
-        "once the cause is removed; see replace-host.md in the manual.",
+        "once the cause is removed; see reference/enrollment.md in the manual.",
     .is_leader_only = true};
 
 result<std::string> make_rotated_gossip_key() {
