@@ -115,6 +115,12 @@ read_snapshot(memory_disk& on, const std::string& directory,
 
 result<survivor> read_survivor(const std::string& directory) {
   std::error_code ignored;
+  if (std::filesystem::exists(directory + "/raft.damaged", ignored) &&
+      !std::filesystem::exists(directory + "/raft", ignored))
+    return fail(errc::not_found,
+                directory +
+                    " has no Raft data, because a recovery has moved it to "
+                    "raft.damaged; start the server if the others are running");
   if (!std::filesystem::exists(directory + "/raft/hard_state.0", ignored) ||
       !std::filesystem::exists(directory + "/lock", ignored))
     return fail(errc::not_found,

@@ -309,7 +309,10 @@ result<recovered_server> recover(const agent_config& config,
   } else if (auto ok =
                  read_files(config.data_dir + "/raft", means, made, found);
              !ok) {
-    return ok.failure();
+    auto failure = ok.failure();
+    if (failure.code == errc::corrupt)
+      failure.text += "; to repair the directory, see 'praetor recover -h'";
+    return failure;
   }
   if (means.peers)
     if (auto ok = take_peers(config, node_id, *means.peers, made, found); !ok)

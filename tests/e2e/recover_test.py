@@ -91,7 +91,9 @@ def _(binary, home):
         until("a leader", one.is_ready)
     all.nodes[2].launch()
     check(all.nodes[2].wait() != 0, "it starts with a damaged log")
+    all.nodes[2].until_log("praetor recover -h")
     said = recover(binary, "-others-run", "-yes", data).ok().out
+    contains(recover(binary, "-others-run", data).err, "start the server")
     contains(said, "but no data is lost")
     check((data / "raft.damaged").exists(), "the old files are gone")
     all.nodes[2].start()
