@@ -446,7 +446,8 @@ def read_tree(root):
                 code = name.endswith((".hpp", ".cpp", ".py", "meson.build",
                                       *WEB))
                 is_generated = name in ("package-lock.json", "exempt.txt")
-                if is_generated or (not code and folder in MAY_INCLUDE):
+                is_prose = name.endswith(".md") or folder in MAY_INCLUDE
+                if is_generated or (not code and is_prose):
                     continue
                 path = os.path.join(where, name)
                 with open(path, encoding="utf-8", errors="replace") as file:

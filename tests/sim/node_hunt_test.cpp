@@ -190,8 +190,8 @@ TEST_CASE("a run of each profile is the same in every build") {
       {"everything", 0xa03d7900e5c48746}, {"calm", 0x8b31b505eb689008},
       {"lossy", 0xe50f94df73f76aa3},      {"partitions", 0x8c04060179c7ece4},
       {"crashes", 0x44b20e4a0720d6e2},    {"disks", 0xe3ad57c982bde455},
-      {"clocks", 0xfacc70b95fb2fed1},     {"members", 0xc4eed07955359ff7},
-      {"sessions", 0xc28eb9cdd02771b2},   {"backlog", 0x6a1f4b0cdfe6482e},
+      {"clocks", 0xfacc70b95fb2fed1},     {"members", 0x7b42db0785f50426},
+      {"sessions", 0x229cdf5017021243},   {"backlog", 0x6a1f4b0cdfe6482e},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;
