@@ -5,6 +5,7 @@
 #include "storage/disk/framed_file.hpp"
 
 #include <caf/actor_system.hpp>
+#include <caf/scheduler/abstract_coordinator.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 namespace praetor::actors {
@@ -89,13 +90,18 @@ result<std::size_t> answer_file::save() {
 
 answer_writer_actor spawn_answer_writer(caf::actor_system& system,
                                         std::shared_ptr<answer_file> file) {
-  return system.spawn(
-      [file = std::move(file)]() -> answer_writer_actor::behavior_type {
-        return {[file](at::save) {
-          auto size = file->save();
-          return std::uint64_t{size ? *size : 0};
-        }};
-      });
+  auto writer = [file =
+                     std::move(file)]() -> answer_writer_actor::behavior_type {
+    return {[file](at::save) {
+      auto size = file->save();
+      return std::uint64_t{size ? *size : 0};
+    }};
+  };
+  // On the workers, the heap of each would retain the buffers of a whole file.
+  // The simulator's scheduler allows no threads.
+  return system.scheduler().detaches_utility_actors()
+             ? system.spawn<caf::detached>(std::move(writer))
+             : system.spawn(std::move(writer));
 }
 
 } // namespace praetor::actors
