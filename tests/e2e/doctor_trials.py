@@ -5,6 +5,7 @@ advances the lab's clock, mostly faster than real time."""
 
 import collections
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -86,7 +87,8 @@ class Probe:
             type=socket.SOCK_DGRAM if is_dns else socket.SOCK_STREAM)
         self.pending.append((self.second, host, client))
         body = f"{self.second:500}" if verb == "PUT" else ""
-        if client.connect_ex((address, 18600 if is_dns else 18500)) == 0:
+        with contextlib.suppress(ConnectionError):  # counted as no response
+            client.connect((address, 18600 if is_dns else 18500))
             client.send(dns_question("web.service.consul") if is_dns else (
                 f"{verb} /v1/kv/probe HTTP/1.1\r\nHost: localhost\r\n"
                 f"Content-Length: {len(body)}\r\n\r\n{body}").encode())
