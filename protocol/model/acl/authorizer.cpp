@@ -54,8 +54,19 @@ constexpr resource case_insensitive_resources[] = {
     resource::intention, resource::node, resource::query, resource::service,
     resource::session};
 
+// A small request can have long stored names authorized many times. Compilers
+// vectorize a block of a fixed size that has no early exit.
 bool has_upper_case(std::string_view name) {
-  return std::ranges::any_of(name, [](char c) { return c >= 'A' && c <= 'Z'; });
+  constexpr std::size_t block_size = 128;
+  auto is_upper = [](char c) { return c >= 'A' && c <= 'Z'; };
+  for (; name.size() >= block_size; name.remove_prefix(block_size)) {
+    unsigned char found = 0;
+    for (const char c : std::span(name).first<block_size>())
+      found |= static_cast<unsigned char>(is_upper(c));
+    if (found != 0)
+      return true;
+  }
+  return std::ranges::any_of(name, is_upper);
 }
 
 // Of rules that differ only in case, the stricter one counts.

@@ -171,5 +171,15 @@ TEST_CASE("a rule restricts every spelling of a name that ignores case") {
                   .allows(resource::node, "WEB", access::read));
 }
 
+TEST_CASE("an upper-case letter counts at every position of a long name") {
+  const std::string denied(300, 'z');
+  auto token = made_of("node \"" + denied + R"(" { policy = "deny" })", true);
+  for (std::size_t position = 0; position < denied.size(); ++position) {
+    auto name = denied;
+    name[position] = 'Z';
+    CHECK_FALSE(token.allows(resource::node, name, access::write));
+  }
+}
+
 } // namespace authorizer_test
 } // namespace praetor::model
