@@ -194,9 +194,13 @@ void floor_table::uncount(const std::string& key, modify_index at) {
 // An agent that restarts during an incident leaves, which deregisters its
 // instances, and they return before their checks can pass.
 void floor_table::withdraw(const std::string& key, modify_index at) {
+  // The storage quota does not count these entries.
+  constexpr std::size_t key_bytes_max = 512;
+  constexpr std::size_t failures_max = 100'000;
   const bool was_failing = failing_since_.find(key) != nullptr;
   uncount(key, at);
-  if (was_failing)
+  if (was_failing && key.size() <= key_bytes_max &&
+      failing_since_.size() < failures_max)
     failing_since_.put(key, at);
 }
 

@@ -93,6 +93,15 @@ TEST_CASE_FIXTURE(fixture, "a failing instance counts again when it returns") {
   CHECK(held() == "e");
 }
 
+TEST_CASE_FIXTURE(fixture, "a floor retains no long name that has left") {
+  const std::string node(600, 'n');
+  run(web_on(node, "passing"));
+  run(web_on(node, "critical"));
+  REQUIRE(floors_of(current).failing_since().size() == 1);
+  run(model::catalog_deregister{node, "", ""});
+  CHECK(floors_of(current).failing_since().empty());
+}
+
 TEST_CASE_FIXTURE(fixture, "a floor that is set in a total failure holds") {
   run(set_floor(0));
   report("dbae", "critical");
