@@ -21,6 +21,15 @@ constexpr job_kind grpc_accept_job{.name = "grpc-connections",
                                    .expiry = std::chrono::seconds(45),
                                    .must_recur = true};
 
+bool has_few_open(const std::vector<caf::weak_actor_ptr>& sessions) {
+  constexpr int open_max = 16;
+  int open = 0;
+  for (const auto& session : sessions)
+    if (session.lock() && ++open == open_max)
+      return false;
+  return true;
+}
+
 } // namespace
 
 status proxy_service::open(const agent_config& config, http_service& https) {
@@ -132,9 +141,12 @@ void proxy_service::stop() {
     });
 }
 
-// Called on the first loop's thread; sessions are dealt out in turn.
+// Sidecars share encoded endpoints only within a loop, so the few of a usual
+// host stay together. Called on the first loop's thread.
 void proxy_service::on_socket(int socket, std::string peer, bool is_secure) {
-  auto which = next_loop_++ % loops_.size();
+  auto which = !is_server_ && has_few_open(sessions_.front())
+                   ? 0
+                   : next_loop_++ % loops_.size();
   auto& on = *loops_[which].on;
   auto work = [this, which, socket, peer = std::move(peer), is_secure] {
     begin(which, socket, peer, is_secure);
