@@ -45,12 +45,13 @@ feed make_feed(proxy_feeds_ptr self, const std::string& token,
 bool charge_feed(feed& source) {
   constexpr std::size_t session_bytes = 8U << 10; // with its blocking query
   constexpr std::size_t request_copies = 12;
+  // Rounded up, so that replacing an instance rarely updates the ledger.
   const auto& answer = source.follows.newest();
   return source.charge.update(
       {source.client, session_bytes +
                           (request_copies * (source.follows.question().size() +
                                              source.token.size())) +
-                          (answer ? answer->held_bytes() : 0)});
+                          (answer ? answer->held_bytes() | 1023U : 0)});
 }
 
 void open_feed_charge(proxy_feeds_ptr self, feed& source, client_id client) {

@@ -28,7 +28,7 @@ public:
   /// Must be called before `start`.
   void share_tls_port(tls_port_guest guest) { guest_ = std::move(guest); }
 
-  /// Deals the proxies out over the loops.
+  /// Starts to accept connections, which these loops serve.
   void start(caf::actor_system& system, std::vector<http_loop> loops,
              const dns_responder_actor& dns);
 

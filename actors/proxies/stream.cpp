@@ -122,9 +122,14 @@ void take_catalog_plan(proxy_stream& stream) {
 }
 
 bool update_charge(proxy_stream& stream, client_id client) {
-  return stream.charge.update(
-      {client, sizeof stream + stream.token.size() + stream.offered_bytes +
-                   stream.known.held_bytes() + stream.told.held_bytes()});
+  // Each response adds a few bytes until its ACK, and the ledger has one lock.
+  constexpr std::size_t surplus_bytes_max = 1024;
+  const auto bytes = sizeof stream + stream.token.size() +
+                     stream.offered_bytes + stream.known.held_bytes() +
+                     stream.told.held_bytes();
+  stream.charged_bytes =
+      std::clamp(stream.charged_bytes, bytes, bytes + surplus_bytes_max);
+  return stream.charge.update({client, stream.charged_bytes});
 }
 
 std::string excess_of(const proxy_stream& stream) {

@@ -42,6 +42,7 @@ struct proxy_stream {
   http::xds::endpoint_sources sources; // empty while `offered` is outdated
   std::size_t offered_bytes = 0;       // without what other streams share
   memory_charge charge;
+  std::size_t charged_bytes = 0;
   bool has_valid_token = false;
   bool awaits_turn = false; // to plan, or to take `update`
   catalog_update update;    // the latest plan, until its turn

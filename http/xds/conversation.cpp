@@ -39,6 +39,12 @@ std::optional<kind> kind_of(std::string_view type) {
   return found == all_kinds.end() ? std::nullopt : std::optional(*found);
 }
 
+bool has_same_versions(const resources& before, const resources& after) {
+  return std::ranges::equal(before, after, [](auto& old, auto& next) {
+    return old.first == next.first && old.second.version == next.second.version;
+  });
+}
+
 } // namespace
 
 void conversation::take(const request& given) {
@@ -46,6 +52,7 @@ void conversation::take(const request& given) {
   if (!what)
     return;
   auto& into = at(*what);
+  into.is_current = false;
   if (!given.nonce.empty() && given.nonce == into.nonce) {
     into.refusal = given.refusal.value_or("");
     if (given.refusal && into.refusal.empty())
@@ -111,15 +118,21 @@ void conversation::forget_outdated() {
       return found == offered.end() ||
              found->second.version != entry.second.version;
     });
+    if (outdated == 0)
+      continue;
+    at(what).is_current = false;
     // They were rejected together, perhaps for the one that has changed.
-    if (outdated > 0 && sends_all(what))
+    if (sends_all(what))
       rejected.clear();
     // No response follows for a resource that the client no longer wants.
-    if (outdated > 0 && is_settled(what))
+    if (is_settled(what))
       at(what).refusal.clear();
   }
-  if (index_bytes(leaving_) > 0 && are_references_current())
+  if (index_bytes(leaving_) > 0 && are_references_current()) {
     leaving_ = {};
+    for (auto& subscription : all_)
+      subscription.is_current = false;
+  }
 }
 
 bool conversation::sends_all(kind what) const {
@@ -191,6 +204,9 @@ void conversation::offer(std::shared_ptr<const resource_set> now) {
   PRAETOR_ASSERT(now);
   for (auto what : all_kinds) {
     auto i = index_of(what);
+    if (offered_ && has_same_versions((*offered_)[i], (*now)[i]))
+      continue;
+    at(what).is_current = false;
     if (offered_ && !refers_to_others(what))
       for (auto& entry : (*offered_)[i])
         if (!(*now)[i].contains(entry.first))
@@ -229,6 +245,8 @@ std::map<std::string, const resource*> conversation::wanted(kind what) const {
 // What the client has to hear to have what it wants, if anything.
 std::optional<response> conversation::compare(kind what) const {
   auto& it = at(what);
+  if (it.is_current)
+    return {};
   auto all = wanted(what);
   response out;
   out.what = what;
@@ -244,16 +262,19 @@ std::optional<response> conversation::compare(kind what) const {
       out.removed.insert(name);
   // After a reconnect, old listeners may use clusters that were never offered
   // on this stream.
-  if (what == kind::cluster && !sends_all(what) && !out.removed.empty() &&
-      !are_references_current())
+  const bool defers_removal = what == kind::cluster && !sends_all(what) &&
+                              !out.removed.empty() && !are_references_current();
+  if (defers_removal)
     out.removed.clear();
   for (auto& name : it.owed)
     if (!all.count(name))
       out.removed.insert(name);
   // Even nothing is an answer: the client waits for the first one.
   bool is_first = it.wants_all && !it.is_answered;
-  if (!is_first && out.changed.empty() && out.removed.empty())
+  if (!is_first && out.changed.empty() && out.removed.empty()) {
+    it.is_current = !defers_removal;
     return {};
+  }
   if (sends_all(what))
     out.changed = std::move(all);
   else
@@ -298,6 +319,7 @@ void conversation::resend_dependencies(
         std::ranges::none_of(warming, has_name))
       continue;
     subscription.has[name] = unknown_version;
+    subscription.is_current = false;
   }
 }
 

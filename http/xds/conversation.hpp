@@ -56,7 +56,9 @@ private:
     bool wants_all = false;
     bool awaits_answer = false; // the client has not yet taken the latest
     bool ends_warming = false;  // the latest has more than mere changes
-    std::string nonce;          // of the latest response
+    /// `compare` found nothing to send, and its inputs are unchanged since.
+    mutable bool is_current = false;
+    std::string nonce; // of the latest response
     std::string refusal;
     std::set<std::string> names;
     std::set<std::string> owed;             // are answered even if absent

@@ -37,11 +37,15 @@ follower::follower(std::string question, job_reporter report)
              {.poll_interval = look_interval,
               .retry = retry_step,
               .retry_max = retry_max},
-             std::move(report)) {}
+             std::move(report)) {
+  const auto& policy = policy_of_question(watch_.job().name);
+  can_block_ = policy.cache != cache_rule::polled;
+  sends_default_ = policy.has(trait::seen_default);
+}
 
 std::string follower::target() const {
   auto target = watch_.target(question());
-  if (waits() && policy_of_question(question()).has(trait::seen_default))
+  if (waits() && sends_default_)
     target += newest_->denies_by_default() ? "&seen-default=deny"
                                            : "&seen-default=allow";
   return target;
@@ -52,8 +56,7 @@ follower::step follower::take(const api_response& response,
   step out;
   int status = response.status;
   if (status == 200 || status == 404) {
-    bool can_block = policy_of_question(question()).cache != cache_rule::polled;
-    out.pause = watch_.on_success(can_block ? response.index : 0,
+    out.pause = watch_.on_success(can_block_ ? response.index : 0,
                                   response.content_hash());
   } else {
     out.pause = watch_.on_failure(response.failure());
@@ -122,6 +125,7 @@ const answer& inquiry::ask(const std::string& question, need how) {
   if (is_new) {
     round_.begun.push_back(question);
     ++pending_;
+    question_bytes_ += question.size();
   }
   int status = known ? known->status() : 0;
   bool is_lacking = !known || (how == need::vital && status != 200) ||
@@ -139,18 +143,17 @@ inquiry::outcome inquiry::conclude() {
   for (auto& [question, one] : all_)
     if (!std::exchange(one.is_asked, false))
       round_.ended.push_back(question);
-  for (auto& question : round_.ended)
+  for (auto& question : round_.ended) {
+    question_bytes_ -= question.size();
     if (!all_.extract(question).mapped().known)
       --pending_;
+  }
   return std::exchange(round_, {});
 }
 
 // Each query also has an entry for this reader in its feed.
 std::size_t inquiry::held_bytes() const {
-  std::size_t sum = 0;
-  for (auto& [question, one] : all_)
-    sum += (2 * map_entry_bytes) + question.size();
-  return sum;
+  return (2 * map_entry_bytes * all_.size()) + question_bytes_;
 }
 
 std::vector<std::string> inquiry::questions() const {

@@ -100,6 +100,8 @@ public:
 
 private:
   query_watch watch_;
+  bool can_block_ = false;
+  bool sends_default_ = false; // the intention policy that it has seen
   answer_ptr newest_;
 };
 
@@ -148,6 +150,7 @@ private:
 
   std::map<std::string, entry> all_;
   std::size_t pending_ = 0; // entries without an answer
+  std::size_t question_bytes_ = 0;
   outcome round_;
 };
 

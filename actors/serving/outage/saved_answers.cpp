@@ -230,12 +230,13 @@ void saved_answers::store(const std::string& key, entry updated) {
                   (updated.first_addresses.capacity() * sizeof(ip_address));
   updated.reply = replies_.acquire(updated.reply);
   updated.used_at = ++stores_;
-  auto* previous = entries_.peek(key);
+  auto* previous = entries_.find(key);
   records_.replace(previous ? previous->reply->records : nullptr, records);
   if (previous) {
     bytes_ -= previous->bytes;
     replies_.release(previous->reply);
-    entries_.erase(key);
+    if (previous->client != updated.client) // `put` would retain the old share
+      entries_.erase(key);
   }
   bytes_ += updated.bytes;
   const auto client = updated.client;

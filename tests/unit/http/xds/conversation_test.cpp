@@ -1,5 +1,7 @@
 #include "http/xds/conversation.hpp"
 
+#include "protocol/base/prng.hpp"
+
 #include <doctest/doctest.h>
 
 namespace xds_conversation_test {
@@ -449,6 +451,54 @@ TEST_CASE("broken requests, and those that name too much, are refused") {
   REQUIRE(!got);
   CHECK(got.failure().text ==
         "the discovery request exceeds the limit of 10000 resource names");
+}
+
+// Applies a random change or request, and returns the responses that follow.
+std::vector<std::string> random_step(talk& stream, std::vector<told>& pending,
+                                     std::uint64_t seed, bool compares_all) {
+  praetor::prng chance(seed);
+  const auto what = all_kinds.at(chance.below(kinds));
+  const auto name = std::to_string(chance.below(3));
+  const auto action = chance.below(8);
+  if (action == 0) {
+    stream.set(what, name, std::to_string(chance.below(3)));
+  } else if (action == 1) {
+    stream.drop(what, name);
+  } else if (action == 2) {
+    stream.ask(what, {name});
+  } else if (!pending.empty()) {
+    chance.shuffle(pending);
+    stream.answer(pending.back(), {},
+                  action == 3 ? std::optional("invalid") : std::nullopt);
+    pending.pop_back();
+  }
+  stream.offer();
+  stream.server.has_output();
+  if (compares_all)
+    for (auto subscribed : all_kinds)
+      stream.ask(subscribed);
+  auto responses = stream.server.take_output();
+  for (const auto& response : responses)
+    pending.push_back(read(stream.spoken, response));
+  return responses;
+}
+
+// An empty request changes nothing, but makes the server compare its kind.
+TEST_CASE("skipping unchanged kinds loses no response") {
+  talk skipping(dialect::delta);
+  talk comparing(dialect::delta);
+  for (auto what : all_kinds) {
+    skipping.ask(what);
+    comparing.ask(what);
+  }
+  std::array<std::vector<told>, 2> pending;
+  std::size_t responses = 0;
+  for (std::uint64_t seed = 0; seed < 5000; ++seed) {
+    const auto expected = random_step(comparing, pending[0], seed, true);
+    REQUIRE(random_step(skipping, pending[1], seed, false) == expected);
+    responses += expected.size();
+  }
+  CHECK(responses > 500);
 }
 
 } // namespace xds_conversation_test
