@@ -270,6 +270,7 @@ private:
   bool is_resting() const { return sent_rest_ && heard_rest_; }
   void end_rest();
   void keep_alive();
+  bool may_rest() const;
   span ping_pause(span now) const;
   bool needs_new_handshake() const;
   bool has_outlived_ca(span now);

@@ -25,6 +25,8 @@ span connection::ping_pause(span now) const {
   if (is_resting()) // the server only responds
     return dialled_ ? core_->settings.limits.silence_max : span::max();
   const auto interval = core_->settings.limits.ping_interval;
+  if (dialled_ && may_rest() && !sent_rest_ && round_trip() == span{})
+    return interval / 2; // before the server's own ping is due
   // Ticks come twice per interval, so the longer pause ends with the fourth.
   return now - message_heard_ > silence_max() ? interval * 7 / 4 : interval;
 }
@@ -35,9 +37,12 @@ void connection::end_rest() {
     heard_ = link_clock();
 }
 
+bool connection::may_rest() const {
+  return dialled_ ? core_->ports.empty() && pending_.empty() : heard_rest_;
+}
+
 void connection::keep_alive() {
-  const bool rests =
-      dialled_ ? core_->ports.empty() && pending_.empty() : heard_rest_;
+  const bool rests = may_rest();
   sent_rest_ = false; // or this frame would restart the peer's time limit
   send_ping(rests ? ping_kind::rest : ping_kind::keep_alive);
   sent_rest_ = rests;
