@@ -7,7 +7,6 @@
 #include "actors/serving/home.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/migration/migration.hpp"
-#include "protocol/model/query_descriptor.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/kv/key_reads.hpp"
 
@@ -149,10 +148,19 @@ http::rendered_ptr with_known_index(blocking_queries_ptr self,
   return repeated;
 }
 
-std::size_t result_hash_of(const http::rendered_ptr& response) {
-  return response && response->status == 200 && response->body
-             ? std::hash<std::string>()(*response->body)
-             : 0;
+// The hash of the result that the client has, or 0 if that is unknown: this
+// server may be behind the client, and a list may be newer than `current`.
+std::size_t known_hash(blocking_queries_ptr self, group& waiting,
+                       const http::read_action& read,
+                       const storage::state& current) {
+  if (!compares_results(read.query) ||
+      read.options.index > storage::newest_index(current))
+    return 0;
+  auto& readers = *self->state.readers;
+  auto response = readers.answer(read, current, [&] { return waiting.client; });
+  auto newest = readers.newest();
+  auto changed = topics_of(self).last_change(*newest, read.query);
+  return changed <= read.options.index ? waiting.hasher.hash(response) : 0;
 }
 
 // Answers one who waits no longer.
@@ -261,7 +269,7 @@ void tell_next(blocking_queries_ptr self) {
   auto answer = one->answer;
   if (auto& waiting = found->second;
       waiting.result_hash != 0 &&
-      waiting.result_hash == result_hash_of(answer)) {
+      waiting.result_hash == one->hasher.hash(answer)) {
     waiting.seen = one->index;
     return;
   }
@@ -422,10 +430,8 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
                                   at::expire::value, ticket);
   slot->watchers.emplace(
       ticket, watcher{asked.who, asked.number, wanted.options.index, timer,
-                      asked.client, wanted.options.has_sole_index});
-  if (has_trait(wanted.query, model::query_trait::compared))
-    slot->watchers.at(ticket).result_hash = result_hash_of(
-        state.readers->answer(wanted, *newest, [&] { return slot->client; }));
+                      asked.client, wanted.options.has_sole_index,
+                      known_hash(self, *slot, wanted, *newest)});
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;

@@ -4,6 +4,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/cache/response_cache.hpp"
+#include "actors/serving/cache/result_hasher.hpp"
 #include "protocol/base/prng.hpp"
 
 #include <deque>
@@ -32,7 +33,7 @@ struct blocking_queries_state {
     timer_id timer;
     waiting_client_ptr client;
     bool has_sole_index = false; // see `read_options`
-    std::size_t result_hash = 0; // see `query_trait::compared`; 0: unknown
+    std::size_t result_hash = 0; // see `compares_results`; 0: unknown
   };
   struct group {
     std::uint64_t serial = 0;
@@ -48,6 +49,7 @@ struct blocking_queries_state {
     http::rendered_ptr answer; // made when the first is told
     bool has_renewed = false;  // the token's rules, for this change
     state_ptr newer;           // what to look at next; null: nothing
+    result_hasher hasher;
   };
   // In the order of their making: an address must not decide who hears first.
   struct older {

@@ -87,5 +87,43 @@ def shared(binary, home):
         check(received >= sent, f"index {sent} became {received}")
 
 
+@test("a cached query never gets an index below its own")
+def cached(binary, home):
+    server, agent = start(binary, home)
+    path = "/v1/catalog/services"
+    agent.get(f"{path}?cached")
+    register(server, "mine", 2)
+    index = index_of(server, path)
+    response = agent.http("GET", f"{path}?cached&index={index}&wait=2s").ok()
+    check(response.index >= index, f"index {index} became {response.index}")
+
+
+@test("a query waits through changes of records that it does not select")
+def selected(binary, home):
+    server, agent = start(binary, home)
+    paths = ("/v1/health/service/web?tag=warning",
+             "/v1/health/service/web?cached&tag=warning",
+             "/v1/health/service/web?filter=Node.Node==mine",
+             "/v1/catalog/service/web?filter=Node==mine")
+    queries = [(node, path, node.http("GET", path).ok())
+               for node in (server, agent) for path in paths]
+
+    def count_waiting():
+        gauges = server.get("/v1/agent/metrics")["Gauges"]
+        return sum(gauge["Value"] for gauge in gauges
+                   if gauge["Name"].endswith("rpc.queries_blocking"))
+
+    with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
+        waits = [pool.submit(node.http, "GET", f"{path}&index={first.index}")
+                 for node, path, first in queries]
+        until("all queries wait", lambda: count_waiting() >= len(queries))
+        register(server, "other", 1)
+        done, _ = concurrent.futures.wait(waits, 0.5)
+        register(server, "mine", 2, "warning")
+        equal(len(done), 0, "queries that returned early")
+        for wait, (_, path, _) in zip(waits, queries, strict=True):
+            equal(wait.result().ok().body, server.http("GET", path).body, path)
+
+
 if __name__ == "__main__":
     main()

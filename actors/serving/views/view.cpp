@@ -155,7 +155,9 @@ void agent_view::add_client(const view_query& query, instant now) {
   if (is_cached()) {
     added.needs_refresh = !is_fresh_for(query.limits, now);
     wake_at(added.needs_refresh ? now + stale_fallback_delay : added.deadline);
-    if (added.needs_refresh && (!fetch_ || fetch_->index > 0))
+    // A subscription does not report a new index of an unchanged result.
+    const bool is_ahead = is_subscribed() && query.index > snapshot_.index;
+    if (is_ahead || (added.needs_refresh && (!fetch_ || fetch_->index > 0)))
       start_fetch(0, {}, {}, now);
     return;
   }
@@ -197,7 +199,10 @@ void agent_view::start_fetch(modify_index index, span wait,
     index = 0;
     wait = {};
   }
-  auto request = query_.request;
+  constexpr std::size_t added_headers = 5; // here and in `server_client`
+  remote_request request;
+  request.headers.reserve(query_.request.headers.size() + added_headers);
+  request = query_.request;
   request.ticket = context_.chance.next() | 1;
   // Some responses have an index only if the request has.
   request.target += "index=" + std::to_string(index);
