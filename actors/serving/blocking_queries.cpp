@@ -153,7 +153,7 @@ http::rendered_ptr with_known_index(blocking_queries_ptr self,
 std::size_t known_hash(blocking_queries_ptr self, group& waiting,
                        const http::read_action& read,
                        const storage::state& current) {
-  if (!compares_results(read.query) ||
+  if (!compares_results(read.query, read.options.has_sole_index) ||
       read.options.index > storage::newest_index(current))
     return 0;
   auto& readers = *self->state.readers;

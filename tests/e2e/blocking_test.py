@@ -119,6 +119,9 @@ def selected(binary, home):
         until("all queries wait", lambda: count_waiting() >= len(queries))
         register(server, "other", 1)
         done, _ = concurrent.futures.wait(waits, 0.5)
+        until("the cached index follows", lambda: (
+            agent.http("GET", paths[1]).index
+            == server.http("GET", paths[0]).index))
         register(server, "mine", 2, "warning")
         equal(len(done), 0, "queries that returned early")
         for wait, (_, path, _) in zip(waits, queries, strict=True):

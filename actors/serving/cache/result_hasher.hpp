@@ -10,10 +10,12 @@
 namespace praetor::actors {
 
 /// Whether most of the changes that the query watches leave its result as is.
-inline bool compares_results(const model::read_query& query) {
+/// A cached view of a selection needs each index, and compares by itself.
+inline bool compares_results(const model::read_query& query,
+                             bool has_sole_index) {
   const bool selects =
       query.tag_filter || !query.filter.empty() || !query.node_meta.empty();
-  return (selects && !query.delta_after) ||
+  return (selects && has_sole_index && !query.delta_after) ||
          has_trait(query, model::query_trait::compared);
 }
 

@@ -349,7 +349,11 @@ void agent_view::advance_cached(instant now) {
     return;
   if (!needs_refresh && now < next_fetch_at_)
     return wake_at(next_fetch_at_);
-  if (needs_refresh || !can_subscribe_)
+  auto is_ahead = [&](const auto& entry) {
+    return !entry.second.is_covered && entry.second.index > snapshot_.index;
+  };
+  if (needs_refresh || !can_subscribe_ ||
+      std::ranges::any_of(clients_, is_ahead))
     return start_fetch(0, {}, {}, now);
   // A server of an earlier release checks the token only when it responds.
   auto wait = snapshot_.stamp.empty() ? poll_interval() : subscription_wait;
@@ -421,6 +425,11 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
                               instant now) {
   // New permissions, or another server's certificate, raise no index.
   bool is_changed = snapshot_.content && snapshot_.content != reply.content;
+  // A filter hides most changes of a service, but not their indexes.
+  if (!is_changed && records())
+    for (auto& [ticket, waiting] : clients_)
+      if (waiting.index > 0 && waiting.index == snapshot_.index)
+        waiting.index = std::max(waiting.index, reply.index);
   snapshot_ = std::move(reply);
   confirmed_at_ = now;
   if (snapshot_.source && !snapshot_.source->leader_known)

@@ -140,6 +140,23 @@ struct table_fixture {
   }
 };
 
+TEST_CASE_FIXTURE(table_fixture, "a client that is ahead causes one refresh") {
+  ask();
+  SUBCASE("during a refresh") {
+    ask(99);
+    reply(200, 5);
+  }
+  SUBCASE("during a subscription") {
+    reply(200, 5);
+    ask(99);
+  }
+  REQUIRE(open.size() == 1);
+  CHECK(open.begin()->second.request.target == "index=0");
+  reply(200, 6);
+  REQUIRE(open.size() == 1);
+  CHECK(open.begin()->second.request.target.starts_with("index=6&"));
+}
+
 TEST_CASE_FIXTURE(table_fixture, "a thousand blocking queries share a fetch") {
   query.mode = view_mode::shared;
   for (int i = 0; i < 1000; ++i)
