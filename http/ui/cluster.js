@@ -3,7 +3,7 @@
 
 import { h } from './view.js';
 import {
-  ask, explain, get, is_missing, is_unavailable, pause, place, quorum,
+  explain, get, is_missing, is_unavailable, pause, place, quorum,
 } from './api.js';
 import { cluster_tabs } from './clients.js';
 import { backup_section, host_section, leader_changes } from './cluster_records.js';
@@ -97,8 +97,7 @@ async function refresh(view, signal) {
 const is_ill = data => !data.leader.is || data.health.is?.Healthy === false
   || Object.keys(PATHS).some(name => data[name].may_come);
 
-// The page reloads its data when a member fails, recovers, joins or leaves. The
-// last two change the index of the node list, which needs no node in the response.
+// The page reloads its data when a member fails, recovers, joins or leaves.
 function open(view) {
   list_backups(view);
   view.refreshes ||= 0;
@@ -106,8 +105,7 @@ function open(view) {
   view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
   const members = { filter: 'CheckID == serfHealth and ServiceID == ""' };
   view.follow('/v1/health/state/critical', members, async (checks, index, signal) => {
-    const nodes = await ask('/v1/catalog/nodes', { query: { filter: 'Node == ""' }, signal });
-    const known = JSON.stringify([checks, nodes.index]);
+    const known = JSON.stringify(checks);
     if (known === view.known) return;
     await refresh(view, signal);
     // Busy shares need two measurements.
@@ -122,6 +120,10 @@ function open(view) {
       if (!signal.aborted) await refresh(view, signal);
     }
     view.known = known;
+  });
+  view.follow('/v1/catalog/nodes', {}, async (_, index, signal) => {
+    if (view.nodes_index && view.nodes_index !== index) await refresh(view, signal);
+    view.nodes_index = index;
   });
   view.on_leader = () => {
     view.on_first_leader();

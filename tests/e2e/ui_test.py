@@ -468,6 +468,17 @@ def datacenters(binary, home):
     check_console(tab)
 
 
+@test("the cluster's page shows a member that joins")
+def member_joins(binary, home):
+    server = Node(binary).start()
+    tab = see(server, "dc1/cluster", "1 member")
+    tab.until_text("%", "main")  # the second measurement of the loops
+    Node(binary, "-node=newcomer", f"-retry-join={server.address}",
+         data_dir=home / "client").start()
+    tab.until_text("2 members")
+    check_console(tab)
+
+
 @test("the death of a leader is seen on the cluster's page as it happens")
 def leader_dies(binary, home):
     three = Cluster(binary, home, config={"ui": True})
