@@ -97,6 +97,14 @@ async function refresh(view, signal) {
 const is_ill = data => !data.leader.is || data.health.is?.Healthy === false
   || Object.keys(PATHS).some(name => data[name].may_come);
 
+// Elections and autopilot's health have no index to wait for.
+async function poll_until_healthy(view, signal) {
+  while (is_ill(view.data) && !signal.aborted) {
+    await pause(ILL_APART_MS, signal);
+    if (!signal.aborted) await refresh(view, signal);
+  }
+}
+
 // The page reloads its data when a member fails, recovers, joins or leaves.
 function open(view) {
   list_backups(view);
@@ -113,16 +121,14 @@ function open(view) {
       await pause(MEASURED_MS, signal);
       if (!signal.aborted) await refresh(view, signal);
     }
-    // Elections have no index to wait for, so while the cluster is ill this
-    // page asks again and again. No other page does.
-    while (is_ill(view.data) && !signal.aborted) {
-      await pause(ILL_APART_MS, signal);
-      if (!signal.aborted) await refresh(view, signal);
-    }
+    await poll_until_healthy(view, signal);
     view.known = known;
   });
   view.follow('/v1/catalog/nodes', {}, async (_, index, signal) => {
-    if (view.nodes_index && view.nodes_index !== index) await refresh(view, signal);
+    if (view.nodes_index && view.nodes_index !== index) {
+      await refresh(view, signal);
+      await poll_until_healthy(view, signal);
+    }
     view.nodes_index = index;
   });
   view.on_leader = () => {

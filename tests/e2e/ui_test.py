@@ -473,9 +473,17 @@ def member_joins(binary, home):
     server = Node(binary).start()
     tab = see(server, "dc1/cluster", "1 member")
     tab.until_text("%", "main")  # the second measurement of the loops
+    tab.js("""const real_fetch = window.fetch;
+      window.health_reads = 0;
+      window.fetch = (path, options) =>
+        path.includes('autopilot/health') && ++window.health_reads < 4
+          ? Promise.resolve(new Response('{"Healthy":false,"Servers":[]}'))
+          : real_fetch(path, options);""")
     Node(binary, "-node=newcomer", f"-retry-join={server.address}",
          data_dir=home / "client").start()
     tab.until_text("2 members")
+    until("the page polls until the cluster is healthy",
+          lambda: tab.js("return window.health_reads") >= 4)
     check_console(tab)
 
 
