@@ -3,6 +3,7 @@
 servers that return without their data."""
 
 import concurrent.futures
+import os
 import shutil
 import signal
 import uuid
@@ -77,6 +78,9 @@ def last_answers(binary, home):
     client.dns("absent.service.consul")
     for which in signal.SIGSTOP, signal.SIGKILL:
         server.send(which)
+        # The server still responds until one of its threads takes the signal.
+        os.waitid(os.P_PID, server.process.pid,
+                  os.WSTOPPED | os.WEXITED | os.WNOWAIT)
         for path, wanted in before.items():
             found = client.http("GET", f"{path}&stale")
             equal((found.status, found.body, found.index),
