@@ -38,7 +38,8 @@ public:
       return *this;
     }
     ~ref() {
-      if (raw_ && raw_->owners_.fetch_sub(1, std::memory_order_acq_rel) == 1)
+      if (raw_ && (is_only_owner() ||
+                   raw_->owners_.fetch_sub(1, std::memory_order_acq_rel) == 1))
         destroy(raw_);
     }
     radix_node* operator->() const { return raw_; }
@@ -73,6 +74,8 @@ public:
       bool may_move = is_only_owner();
       auto old = raw_->children();
       PRAETOR_ASSERT(place + removed <= old.size());
+      if (!may_move)
+        raw_->prefetch_child_counts();
       ref next;
       next.raw_ = make(prefix, old.size() - removed + (added ? 1 : 0));
       next->occupied = raw_->occupied;
@@ -152,7 +155,16 @@ private:
     return made;
   }
 
+  // Each atomic update would otherwise wait for its own cache miss. GCC drops
+  // calls of this function unless it is inlined, because it has no effect.
+  [[gnu::always_inline]] void prefetch_child_counts() const {
+    for (const auto& child : children())
+      if (child)
+        __builtin_prefetch(&child->owners_, 1);
+  }
+
   static void destroy(radix_node* gone) {
+    gone->prefetch_child_counts();
     auto size = block_size(gone->prefix_size_, gone->count_);
     for (auto& one : gone->children())
       one.~ref();
