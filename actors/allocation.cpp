@@ -2,6 +2,7 @@
 
 #include "actors/base/spare_blocks.hpp"
 
+#include <malloc.h>
 #include <new>
 
 using praetor::actors::own_spare_blocks;
@@ -34,6 +35,8 @@ void operator delete(void* block, std::size_t size) noexcept {
   own_spare_blocks.give_back(block, size);
 }
 
+// Boost.JSON and CAF delete without a size. Passing their blocks to `free`
+// would drain the lists from which `new` has taken them.
 void operator delete(void* block) noexcept {
-  std::free(block);
+  own_spare_blocks.give_back_usable(block, ::malloc_usable_size(block));
 }

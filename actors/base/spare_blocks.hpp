@@ -53,6 +53,13 @@ public:
     std::memcpy(block, &to.first, sizeof to.first);
     to.first = block;
   }
+  /// Like `give_back`, with the size that the allocator reports. It is rounded
+  /// down, because a preloaded allocator has other steps than glibc.
+  void give_back_usable(void* block, std::size_t usable_size) {
+    if (usable_size < size_of(0))
+      return std::free(block);
+    give_back(block, size_of((usable_size - size_of(0)) / 16));
+  }
 
 private:
   struct list {

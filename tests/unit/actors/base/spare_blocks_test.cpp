@@ -27,6 +27,20 @@ TEST_CASE("a block that was given back serves every size that it may be "
   spare.end_keeping();
 }
 
+TEST_CASE("a block of another allocator serves no size above its own") {
+  spare_blocks spare;
+  spare.begin_keeping();
+  spare.give_back_usable(nullptr, 0);
+  auto* block = std::malloc(48);
+  spare.give_back_usable(block, 48);
+  CHECK(spare.take_kept(41) == nullptr);
+  CHECK(spare.take_kept(40) == block);
+  spare.give_back_usable(block, 40);
+  CHECK(spare.take_kept(40) == block);
+  std::free(block);
+  spare.end_keeping();
+}
+
 TEST_CASE("no more blocks are kept than the bound allows") {
   constexpr std::size_t size = spare_blocks::block_bytes_max;
   constexpr auto kept = spare_blocks::kept_bytes_max / size;
