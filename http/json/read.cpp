@@ -228,8 +228,9 @@ const bj::object* json_field::object_or_error(std::string_view go_type) {
 
 bool json_field::strings(std::string_view name, std::vector<std::string>& out,
                          std::string_view go_type) {
-  if (is(name))
-    out.clear();
+  if (!is(name))
+    return false;
+  out.clear();
   return list(name, "[]" + std::string(go_type), [&](const bj::value& one) {
     string_value(one, out.emplace_back(), go_type);
   });

@@ -142,8 +142,19 @@ private:
     return {};
   }
 
+  // Returns false at the end of the text.
+  bool skip_plain_text() {
+    auto is_special = [](unsigned char c) {
+      return c < 0x20 || c == '"' || c == '\\';
+    };
+    at_ = static_cast<std::size_t>(
+        std::find_if(text_.begin() + at_, text_.end(), is_special) -
+        text_.begin());
+    return !done();
+  }
+
   status string() {
-    for (++at_; !done(); ++at_) {
+    for (++at_; skip_plain_text(); ++at_) {
       auto c = here();
       if (c == '"') {
         ++at_;

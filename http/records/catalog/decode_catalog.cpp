@@ -152,6 +152,12 @@ struct catalog_reader : field_reader<catalog_reader> {
   std::optional<model::service_weights>* weights = nullptr;
   probe_kinds* kinds = nullptr;
 
+  // Each member of the JSON is offered to every field, so most calls end here.
+  template <class T>
+  void field(std::string_view name, T&& x, model::blank) {
+    found = found || (name.size() == f.name().size() && read(name, x));
+  }
+
   using field_reader::read;
 
   bool read(std::string_view name, std::string& x) {
