@@ -78,7 +78,8 @@ change_filter filter_of(const read_query& query) {
 }
 
 bool is_output_only(const change& update) {
-  if (update.kind != change_kind::check || !update.before || !update.after)
+  if (update.kind != change_kind::check || !update.before || !update.after ||
+      update.old<check>()->status != update.now<check>()->status)
     return false;
   auto expected = *update.old<check>();
   expected.output = update.now<check>()->output;

@@ -226,6 +226,13 @@ inline std::string service(const std::string& folded) {
 inline std::string connect(const std::string& folded) {
   return "x:" + folded;
 }
+/// The checks that apply to the instances of `service` and of `connect`.
+inline std::string service_health(const std::string& folded) {
+  return "sh:" + folded;
+}
+inline std::string connect_health(const std::string& folded) {
+  return "xh:" + folded;
+}
 inline std::string node_checks(const std::string& folded) {
   return "nc:" + folded;
 }

@@ -227,7 +227,7 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::catalog_nodes:
     return {none, on<all_nodes>, record_kind::node, catalog_rules, anyone};
   case query_kind::catalog_services:
-    return {cacheable | coarse_index, on_service_list,
+    return {cacheable | coarse_index | compared, on_service_list,
             record_kind::catalog_service, catalog_rules, anyone};
   case query_kind::catalog_service:
     return {cacheable | of_service | coarse_index, on<topic::service>,
@@ -246,19 +246,22 @@ query_descriptor descriptor_of(query_kind kind) {
     return {of_service | coarse_index, on_checks<service_checks>,
             record_kind::check, catalog_rules, anyone};
   case query_kind::health_service:
-    return {cacheable | of_service | coarse_index, on<topic::service>,
-            record_kind::service_entry, named_service_rules, anyone};
+    return {cacheable | of_service | coarse_index,
+            on<topic::service, service_health>, record_kind::service_entry,
+            named_service_rules, anyone};
   case query_kind::health_connect:
     return {cacheable | of_service | of_proxies | coarse_index,
-            on<topic::connect, gateways>, record_kind::service_entry,
-            catalog_rules, anyone};
+            on<topic::connect, gateways, connect_health>,
+            record_kind::service_entry, catalog_rules, anyone};
   case query_kind::ingress_service:
     return {cacheable | of_proxies | coarse_index, on<topic::connect, gateways>,
             record_kind::service_entry, catalog_rules, anyone};
   case query_kind::health_state:
     return {coarse_index, on_state, record_kind::check, catalog_rules, anyone};
   case query_kind::health_floor:
-    return {coarse_index, on<topic::service, topic::connect, all_config>,
+    return {coarse_index | compared,
+            on<topic::service, topic::connect, service_health, connect_health,
+               all_config>,
             no_filter, token, needs_named<resource::service>};
   case query_kind::session_info:
     return {homed | coarse_index, on_session, no_filter, session_rules, anyone};
@@ -268,9 +271,8 @@ query_descriptor descriptor_of(query_kind kind) {
     return {homed | coarse_index, on<node_sessions>, no_filter, session_rules,
             anyone};
   case query_kind::prepared_get:
-    return {compared, on<all_queries>, no_filter, token, anyone};
   case query_kind::prepared_list:
-    return {none, on<all_queries>, no_filter, token, anyone};
+    return {compared, on<all_queries>, no_filter, token, anyone};
   case query_kind::node_dump:
     return {none, on_catalog, record_kind::node, catalog_rules, anyone};
   case query_kind::node_info:
@@ -296,9 +298,10 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::acl_list:
     return {none, on<acl>, no_filter, token, authorize_acl};
   case query_kind::config_entry:
-    return {coarse_index, on_entries, no_filter, token, authorize_entry};
+    return {coarse_index | compared, on_entries, no_filter, token,
+            authorize_entry};
   case query_kind::config_entries:
-    return {coarse_index, on_entries, no_filter, token, anyone};
+    return {coarse_index | compared, on_entries, no_filter, token, anyone};
   case query_kind::gateway_services:
     return {compared, on<gateways, wildcard_links>, no_filter, token,
             needs_named<resource::service>};
@@ -308,10 +311,10 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::intention:
     return {compared, on<intentions>, no_filter, token, anyone};
   case query_kind::intentions:
-    return {none, on<intentions>, record_kind::intention, token,
+    return {compared, on<intentions>, record_kind::intention, token,
             authorize_intentions};
   case query_kind::intention_match:
-    return {cacheable | coarse_index, on_matches, no_filter, token,
+    return {cacheable | coarse_index | compared, on_matches, no_filter, token,
             authorize_match};
   case query_kind::intention_upstreams:
     return {compared, on<all_config, intentions, all_virtual_ips>, no_filter,
@@ -322,7 +325,8 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::mesh_authority:
     return {cacheable, on<authority>, no_filter, token, authorize_ca};
   case query_kind::exported_services:
-    return {coarse_index, on_exports, no_filter, token, needs<resource::mesh>};
+    return {coarse_index | compared, on_exports, no_filter, token,
+            needs<resource::mesh>};
   case query_kind::federation_states:
     return {none, on<federation>, no_filter, token, authorize_dump};
   case query_kind::peerings:
@@ -330,7 +334,7 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::mesh_peers:
     return {compared, on_mesh_peers, no_filter, token, authorize_mesh_peers};
   case query_kind::imported_upstreams:
-    return {none, on<all_virtual_ips>, no_filter, token,
+    return {compared, on<all_virtual_ips>, no_filter, token,
             needs_any_service_write};
   }
   std::abort();

@@ -25,8 +25,8 @@ inline constexpr unsigned of_proxies = 8;
 /// Its index also rises with changes that it does not watch, and what it
 /// watches covers its whole result. See storage/state/topic_indexes.hpp.
 inline constexpr unsigned coarse_index = 16;
-/// Watches whole tables for a small result, so a wait ends only if that
-/// differs.
+/// Watches changes that often leave its result as it is, so a wait ends only if
+/// the result differs.
 inline constexpr unsigned compared = 32;
 } // namespace query_trait
 

@@ -303,14 +303,16 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
   virtual_ip_assigner virtual_ips(on);
   const discovery_updater discovery(on);
   applier step(on, at + on.ahead, changes);
+  on.catalog.collect_edits();
   if (is_fenced(on) && writes_homed_data(command))
     step.refuse(fenced_write());
   else
     std::visit(step, command);
   on.applied = at;
-  virtual_ips.update(on, at + on.ahead, changes);
-  discovery.update(on, at + on.ahead, changes);
-  remembers.note(on, changes);
+  const auto edits = on.catalog.take_edits();
+  virtual_ips.update(on, at + on.ahead, edits, changes);
+  discovery.update(on, at + on.ahead, edits, changes);
+  remembers.note(on, edits, changes);
   tell_gateways(on, told, changes);
   return step.take();
 }

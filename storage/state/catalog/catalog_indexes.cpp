@@ -4,22 +4,29 @@
 #include "storage/state/catalog/catalog_table.hpp"
 
 #include "protocol/base/ip_address.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/model/health_summary.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::storage {
 namespace {
 
-// `key_of` returns "" for a record that the index leaves out.
-template <class Tree, class Pointer, class KeyOf>
-void update_catalog_index(Tree& index, const Pointer& old, const Pointer& next,
-                          KeyOf key_of) {
-  auto old_key = old ? key_of(*old) : std::string();
-  auto next_key = next ? key_of(*next) : std::string();
-  if (!old_key.empty() && old_key != next_key)
-    index.erase(old_key);
-  if (!next_key.empty())
-    index.put(next_key, next);
+template <class Pointer>
+void put_or_erase_record(sized_tree<Pointer>& records, const std::string& key,
+                         const Pointer& record) {
+  if (record)
+    records.put(key, record);
+  else
+    records.erase(key);
+}
+
+// `attribute_of` returns "" for a record that the index omits.
+template <class Pointer, class AttributeOf>
+void update_catalog_index(key_index& index, const std::string& key,
+                          const Pointer& old, const Pointer& next,
+                          AttributeOf attribute_of) {
+  index.update(key, old ? attribute_of(*old) : std::string(),
+               next ? attribute_of(*next) : std::string());
 }
 
 // Apart from the tags, which are updated separately.
@@ -32,9 +39,11 @@ bool is_counted_alike(const model::service& a, const model::service& b) {
 
 } // namespace
 
+// Hexadecimal digits keep the nodes of the index narrow, and so cheap to copy.
 std::string catalog_table::address_prefix(std::string_view address) {
   auto ip = parse_ip_address(address, leading_zeros::allowed);
-  return ip ? joined({"ip", ip->unmapped().view()}) : joined({"", address});
+  return ip ? joined({"ip", to_hex(ip->unmapped().view())})
+            : joined({"", address});
 }
 
 std::string catalog_table::name_prefix(std::string_view name) {
@@ -44,23 +53,18 @@ std::string catalog_table::name_prefix(std::string_view name) {
 void catalog_table::store(const node_ptr& old, const node_ptr& next) {
   PRAETOR_ASSERT(old || next);
   auto name = model::fold((next ? next : old)->name);
-  if (next)
-    nodes_.put(name, next);
-  else
-    nodes_.erase(name);
-  update_catalog_index(node_addresses_, old, next, [&](auto& record) {
-    return address_prefix(record.address) + name;
+  put_or_erase_record(nodes_, name, next);
+  update_catalog_index(node_addresses_, name, old, next, [](auto& record) {
+    return address_prefix(record.address);
   });
+  if (edits_)
+    edits_->nodes.add({std::move(name), old, next});
 }
 
 void catalog_table::count_instance(const model::service& instance,
+                                   const model::check_list& checks,
                                    count_change change) {
-  if (change == count_change::add)
-    census_.add(instance);
-  else
-    census_.remove(instance);
-  instance_census_.update(instance, owner_of(instance).get(),
-                          checks_of_instance(instance), change);
+  instance_census_.update(instance, owner_of(instance).get(), checks, change);
   service_names_.update(model::fold(instance.name), change);
   if (instance.connect_native)
     mesh_kinds_.update("connect-native", change);
@@ -73,13 +77,10 @@ void catalog_table::count_instance(const model::service& instance,
 // How a proxy counts depends on the instance that it names.
 void catalog_table::count_sidecars(const model::service& of,
                                    count_change change) {
-  by_destination_.each(
-      joined({model::fold(of.node), of.id}), [&](auto&, auto& proxy) {
-        if (proxy->id != of.id)
-          instance_census_.update(*proxy, owner_of(*proxy).get(),
-                                  checks_of_instance(*proxy), change);
-        return true;
-      });
+  for (const auto& proxy : sidecars_of(of))
+    if (proxy->id != of.id)
+      instance_census_.update(*proxy, owner_of(*proxy).get(),
+                              checks_of_instance(*proxy), change);
 }
 
 void catalog_table::store(const service_ptr& old, const service_ptr& next) {
@@ -88,34 +89,38 @@ void catalog_table::store(const service_ptr& old, const service_ptr& next) {
   auto host = model::fold(either.node);
   auto key = record_key({host, either.id});
   const bool recounts = !old || !next || !is_counted_alike(*old, *next);
+  // Checks cannot exist before their instance.
+  const auto checks =
+      recounts && old ? checks_of_instance(*old) : model::check_list();
   if (recounts) {
     count_sidecars(either, count_change::remove);
     if (old)
-      count_instance(*old, count_change::remove);
+      count_instance(*old, checks, count_change::remove);
   } else if (old->tags != next->tags) {
-    census_.retag(*old, *next);
-    if (!owner_of(*old))
-      instance_census_.retag(*old, *next);
+    instance_census_.retag(*old, *next, owner_of(*old).get());
   }
-  update_catalog_index(services_, old, next, [&](auto&) { return key; });
-  update_catalog_index(by_address_, old, next, [&](auto& record) {
-    return record.address.empty() ? "" : address_prefix(record.address) + key;
-  });
-  update_catalog_index(by_kind_, old, next, [&](auto& record) {
+  put_or_erase_record(services_, key, next);
+  if (!old || !next || old->address != next->address)
+    update_catalog_index(by_address_, key, old, next, [](auto& record) {
+      return record.address.empty() ? "" : address_prefix(record.address);
+    });
+  update_catalog_index(by_kind_, key, old, next, [](auto& record) {
     return record.kind.empty() && record.proxy->upstreams_json.empty()
                ? ""
-               : joined({record.kind}) + key;
-  });
-  update_catalog_index(by_destination_, old, next, [&](auto& record) {
-    return record.kind == "connect-proxy"
-               ? record_key({host, record.proxy->destination_id, record.id})
-               : "";
+               : joined({record.kind});
   });
   if (recounts) {
+    update_catalog_index(by_destination_, key, old, next, [&](auto& record) {
+      return record.kind == "connect-proxy"
+                 ? joined({host, record.proxy->destination_id})
+                 : "";
+    });
     if (next)
-      count_instance(*next, count_change::add);
+      count_instance(*next, checks, count_change::add);
     count_sidecars(either, count_change::add);
   }
+  if (edits_)
+    edits_->services.add({std::move(key), old, next});
 }
 
 void catalog_table::count_check(const model::check& record,
@@ -132,13 +137,23 @@ void catalog_table::count_check(const model::check& record,
 void catalog_table::store(const check_ptr& old, const check_ptr& next) {
   PRAETOR_ASSERT(old || next);
   const auto& either = next ? *next : *old;
-  auto key = record_key({model::fold(either.node), either.id});
-  update_catalog_index(checks_, old, next, [&](auto&) { return key; });
-  update_catalog_index(failing_checks_, old, next, [&](auto& record) {
+  auto host = model::fold(either.node);
+  auto key = record_key({host, either.id});
+  put_or_erase_record(checks_, key, next);
+  if (old && (!next || old->service_id != next->service_id))
+    service_checks_.erase(record_key({host, old->service_id, old->id}));
+  if (next)
+    service_checks_.put(record_key({host, next->service_id, next->id}), next);
+  update_catalog_index(named_checks_, key, old, next, [](auto& record) {
+    return record.service_id.empty() ? "" : name_prefix(record.service_name);
+  });
+  update_catalog_index(failing_checks_, key, old, next, [](auto& record) {
     return health_level_of(record) == model::health_level::passing
                ? ""
-               : joined({record.status}) + key;
+               : joined({record.status});
   });
+  if (edits_)
+    edits_->checks.add({std::move(key), old, next});
   if (old && next && old->name == next->name && old->type == next->type &&
       old->service_id == next->service_id)
     return;
@@ -158,6 +173,17 @@ void catalog_table::store(const session_ptr& old, const session_ptr& next) {
     ttl_sessions_ += next->ttl.empty() ? 0 : 1;
   }
   PRAETOR_ASSERT(ttl_sessions_ <= sessions_.size());
+  if (edits_ && (old || next))
+    edits_->sessions.add({(next ? next : old)->id, old, next});
+}
+
+catalog_edits catalog_table::take_edits() {
+  auto edits = std::exchange(edits_, std::nullopt).value_or(catalog_edits());
+  edits.nodes.merge();
+  edits.services.merge();
+  edits.checks.merge();
+  edits.sessions.merge();
+  return edits;
 }
 
 } // namespace praetor::storage

@@ -66,7 +66,7 @@ bool catalog_table::has_more_in_state(std::string_view state,
                                       std::size_t limit) const {
   if (!is_indexed_status(state))
     return checks_.size() > limit;
-  return has_more_below(joined({state}), limit, failing_checks_);
+  return has_more_below(joined({state}), limit, failing_checks_.entries());
 }
 
 model::usage_counts catalog_table::usage() const {
@@ -81,21 +81,21 @@ model::usage_counts catalog_table::usage() const {
 }
 
 model::node_list catalog_table::nodes_at(std::string_view address) const {
-  return node_addresses_.values(address_prefix(address));
+  return node_addresses_.find(nodes_, address_prefix(address));
 }
 
 std::vector<catalog_table::service_ptr>
 catalog_table::instances_of_kind(std::string_view kind) const {
   PRAETOR_ASSERT(!kind.empty());
-  return by_kind_.values(joined({kind}));
+  return by_kind_.find(services_, joined({kind}));
 }
 
 std::vector<catalog_table::service_ptr> catalog_table::proxies() const {
-  return by_kind_.values("");
+  return by_kind_.find(services_, "");
 }
 
 model::check_list catalog_table::failing_checks() const {
-  return failing_checks_.values("");
+  return failing_checks_.find(checks_, "");
 }
 
 model::check_list
@@ -115,7 +115,8 @@ catalog_table::owner_of(const model::service& instance) const {
 
 std::vector<catalog_table::service_ptr>
 catalog_table::sidecars_of(const model::service& instance) const {
-  return by_destination_.values(joined({fold(instance.node), instance.id}));
+  return by_destination_.find(services_,
+                              joined({fold(instance.node), instance.id}));
 }
 
 catalog_table::node_ptr
@@ -174,12 +175,12 @@ model::check_list catalog_table::checks_of_node(std::string_view node) const {
 
 model::check_list
 catalog_table::checks_of_service(std::string_view name) const {
-  return named_checks_.values(joined({fold(name)}));
+  return named_checks_.find(checks_, joined({fold(name)}));
 }
 
 model::check_list catalog_table::checks_in_state(std::string_view state) const {
   if (is_indexed_status(state))
-    return failing_checks_.values(joined({state}));
+    return failing_checks_.find(checks_, joined({state}));
   model::check_list found;
   checks_.each("", [&](const std::string&, const check_ptr& one) {
     if (state.empty() || one->status == state)
@@ -230,9 +231,8 @@ model::tags_by_service catalog_table::service_tags(
     const std::vector<std::pair<std::string, std::string>>& node_meta) const {
   model::tags_by_service found;
   if (node_meta.empty()) {
-    census_.each([&](const std::string& name, std::size_t tags) {
-      found[name] = tags_of(name, tags);
-    });
+    for (const auto& [name, totals] : instance_census_.totals())
+      found[name] = tags_of(name, totals.tags);
     return found;
   }
   std::map<std::string_view, std::set<std::string_view>> seen;
@@ -281,9 +281,9 @@ modify_index catalog_table::connect_changed(std::string_view name) const {
 void catalog_table::check_invariants() const {
   PRAETOR_ASSERT(services_.size() == by_name_.size());
   PRAETOR_ASSERT(checks_.size() == service_checks_.size());
-  PRAETOR_ASSERT(named_checks_.size() <= checks_.size());
+  PRAETOR_ASSERT(named_checks_.entries().size() <= checks_.size());
   PRAETOR_ASSERT(sessions_.size() == node_sessions_.size());
-  PRAETOR_ASSERT(node_addresses_.size() == nodes_.size());
+  PRAETOR_ASSERT(node_addresses_.entries().size() == nodes_.size());
   PRAETOR_ASSERT(node_ids_.size() <= nodes_.size());
   services_.each("", [&](const std::string&, const service_ptr& one) {
     PRAETOR_ASSERT(node(one->node));

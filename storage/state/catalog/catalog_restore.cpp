@@ -105,11 +105,6 @@ status catalog_table::restore(model::check record) {
   if (check(node, shared->id))
     return twice("check", shared->id);
   store(nullptr, shared);
-  service_checks_.put(record_key({node, shared->service_id, shared->id}),
-                      shared);
-  if (!shared->service_id.empty())
-    named_checks_.put(
-        record_key({fold(shared->service_name), node, shared->id}), shared);
   return {};
 }
 

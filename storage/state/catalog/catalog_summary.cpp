@@ -238,9 +238,8 @@ std::vector<model::health_subject> catalog_summary::subjects() const {
 model::catalog_totals totals_of(const catalog_table& catalog) {
   model::catalog_totals totals;
   totals.nodes = catalog.records().nodes.size();
-  catalog.tag_counts().each([&](auto& name, auto) {
-    totals.services.emplace_back(name, catalog.tag_counts().instances(name));
-  });
+  for (const auto& [name, counts] : catalog.instance_counts().totals())
+    totals.services.emplace_back(name, counts.instances);
   catalog.check_names().each(
       [&](auto& name, auto count) { totals.checks.emplace_back(name, count); });
   return totals;

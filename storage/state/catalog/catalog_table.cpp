@@ -19,6 +19,9 @@ bool has_unique_id(const model::node& node) {
 
 // One command being applied: the table, the index, and what has changed.
 struct catalog_table::transition {
+  /// What has changed of a `service_entry`: its instance or node, or a check.
+  enum class entry_part : std::uint8_t { records, checks };
+
   catalog_table& table;
   modify_index at;
   model::change_set& changes;
@@ -29,28 +32,39 @@ struct catalog_table::transition {
 
   void tell(std::string topic) { changes.topics.push_back(std::move(topic)); }
 
-  void touch_service(const std::string& folded_name) {
-    table.service_changed_.put(folded_name, at);
-    tell(model::topic::service(folded_name));
-  }
-
-  void touch_instance(const model::service& instance) {
-    touch_service(fold(instance.name));
+  // Both parts share the index of their service, but not all of its queries.
+  void touch_instance(const model::service& instance,
+                      entry_part part = entry_part::records) {
+    namespace topic = model::topic;
+    const bool is_health = part == entry_part::checks;
+    auto name = fold(instance.name);
+    table.service_changed_.put(name, at);
+    tell(is_health ? topic::service_health(name) : topic::service(name));
     if (is_connect(instance)) {
       auto target = fold(connect_target(instance));
       table.connect_changed_.put(target, at);
-      tell(model::topic::connect(target));
+      tell(is_health ? topic::connect_health(target) : topic::connect(target));
     }
   }
 
   // Queries about a service include its nodes, so a change of a node is a
   // change of every service on it. Once is enough for all checks of a command.
-  void touch_services_of(const std::string& folded_node) {
-    if (touched_node == folded_node)
+  void touch_services_of(const std::string& folded_node, entry_part part) {
+    if (part == entry_part::checks && touched_node == folded_node)
       return;
     touched_node = folded_node;
     for (auto& one : table.services_of_node(folded_node))
-      touch_instance(*one);
+      touch_instance(*one, part);
+  }
+
+  // Sets the indexes of a new version. Returns false if it equals the old one.
+  template <class Record>
+  bool advance(Record& record, const Record* old) const {
+    record.created = old ? old->created : at;
+    record.modified = old ? old->modified : at;
+    const bool differs = !old || record != *old;
+    record.modified = at;
+    return differs;
   }
 
   // A node may be watched by its id as well as by its name.
@@ -72,9 +86,7 @@ struct catalog_table::transition {
   status put_service(const std::string& folded_node,
                      const model::service& given);
   status put_check(const std::string& folded_node, const model::check& given);
-  void index_check(const std::string& folded_node, const check_ptr& record);
   void touch_check(const std::string& folded_node, const model::check& record);
-  void unlink_check(const std::string& folded_node, const model::check& old);
   void remove_check(const std::string& folded_node, const std::string& id);
   void remove_service(const std::string& folded_node, const std::string& id);
   void remove_node(const std::string& folded_node);
@@ -118,11 +130,9 @@ status catalog_table::transition::put_node(const model::node& given,
   if (auto ok = claim_node_id(given, folded); !ok)
     return ok;
   old = table.nodes_.find(folded);
-  if (old && is_same(given, **old))
-    return {};
   auto record = std::make_shared<model::node>(given);
-  record->created = old ? (*old)->created : at;
-  record->modified = at;
+  if (!advance(*record, old ? old->get() : nullptr))
+    return {};
   if (old && !(*old)->id.empty() &&
       !model::equal_folded((*old)->id, given.id)) {
     tell_node(folded); // also wakes those who watch the old id
@@ -132,7 +142,7 @@ status catalog_table::transition::put_node(const model::node& given,
     table.node_ids_.put(fold(given.id), folded);
   table.store(table.node(folded), std::move(record));
   touch_node(folded);
-  touch_services_of(folded);
+  touch_services_of(folded, entry_part::records);
   return {};
 }
 
@@ -160,13 +170,12 @@ status catalog_table::transition::put_service(const std::string& folded_node,
   auto record = std::make_shared<model::service>(given);
   record->node = (*node)->name;
   auto old = table.service(folded_node, given.id);
-  if (old && is_same(*record, *old))
+  if (!advance(*record, old.get()))
     return {};
-  record->created = old ? old->created : at;
-  record->modified = at;
-  if (old && (fold(old->name) != fold(given.name) ||
-              is_connect(*old) != is_connect(given) ||
-              fold(connect_target(*old)) != fold(connect_target(given))))
+  if (old &&
+      (!model::equal_folded(old->name, given.name) ||
+       is_connect(*old) != is_connect(given) ||
+       !model::equal_folded(connect_target(*old), connect_target(given))))
     unlink_service(folded_node, *old);
   service_ptr shared = std::move(record);
   if ((!old || old->name != given.name || old->tags != given.tags) &&
@@ -199,23 +208,12 @@ void catalog_table::transition::touch_check(const std::string& folded_node,
   tell(model::topic::all_checks);
   tell(model::topic::node_checks(folded_node));
   if (record.service_id.empty()) {
-    touch_services_of(folded_node);
+    touch_services_of(folded_node, entry_part::checks);
     return;
   }
   tell(model::topic::service_checks(fold(record.service_name)));
   if (auto owner = table.service(folded_node, record.service_id))
-    touch_instance(*owner);
-}
-
-void catalog_table::transition::index_check(const std::string& folded_node,
-                                            const check_ptr& record) {
-  table.store(table.check(folded_node, record->id), record);
-  table.service_checks_.put(
-      record_key({folded_node, record->service_id, record->id}), record);
-  if (!record->service_id.empty())
-    table.named_checks_.put(
-        record_key({fold(record->service_name), folded_node, record->id}),
-        record);
+    touch_instance(*owner, entry_part::checks);
 }
 
 status catalog_table::transition::put_check(const std::string& folded_node,
@@ -237,32 +235,18 @@ status catalog_table::transition::put_check(const std::string& folded_node,
   if (given.id.empty())
     return bad_input("failed inserting check: object missing primary index");
   auto old = table.check(folded_node, given.id);
-  if (old && is_same(*record, *old))
+  if (!advance(*record, old.get()))
     return {};
-  record->created = old ? old->created : at;
-  record->modified = at;
   if (old && (old->service_id != record->service_id ||
-              fold(old->service_name) != fold(record->service_name)))
-    unlink_check(folded_node, *old);
+              !model::equal_folded(old->service_name, record->service_name)))
+    touch_check(folded_node, *old);
   if (old && old->status != record->status)
     tell(model::topic::checks_in_state(fold(old->status)));
-  index_check(folded_node, record);
+  table.store(old, record);
   touch_check(folded_node, *record);
   if (record->status == model::check_status::critical)
     end_sessions_with_check(folded_node, record->id);
   return {};
-}
-
-// Removes the check from all lookup trees, and wakes its watchers.
-void catalog_table::transition::unlink_check(const std::string& folded_node,
-                                             const model::check& old) {
-  table.store(table.check(folded_node, old.id), nullptr);
-  table.service_checks_.erase(
-      record_key({folded_node, old.service_id, old.id}));
-  if (!old.service_id.empty())
-    table.named_checks_.erase(
-        record_key({fold(old.service_name), folded_node, old.id}));
-  touch_check(folded_node, old);
 }
 
 void catalog_table::transition::remove_check(const std::string& folded_node,
@@ -270,7 +254,8 @@ void catalog_table::transition::remove_check(const std::string& folded_node,
   auto old = table.check(folded_node, id);
   if (!old)
     return;
-  unlink_check(folded_node, *old);
+  table.store(old, nullptr);
+  touch_check(folded_node, *old);
   end_sessions_with_check(folded_node, id);
 }
 

@@ -7,8 +7,9 @@
 
 #include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
+#include "storage/state/catalog/catalog_edits.hpp"
 #include "storage/state/catalog/instance_census.hpp"
-#include "storage/state/catalog/tag_census.hpp"
+#include "storage/state/catalog/key_index.hpp"
 #include "storage/state/quota/sized_tree.hpp"
 
 namespace praetor::storage {
@@ -57,8 +58,7 @@ public:
   /// visitor returns false.
   template <class Visitor>
   void each_instance_at(std::string_view address, Visitor&& visit) const {
-    by_address_.each(address_prefix(address),
-                     [&](auto&, auto& instance) { return visit(instance); });
+    by_address_.each(services_, address_prefix(address), visit);
   }
   /// The same for the instances of a service.
   template <class Visitor>
@@ -86,7 +86,6 @@ public:
   model::usage_counts usage() const;
   std::size_t service_name_count() const { return service_names_.size(); }
   std::size_t ttl_session_count() const { return ttl_sessions_; }
-  const tag_census& tag_counts() const { return census_; }
   const instance_census& instance_counts() const { return instance_census_; }
   const name_counts& check_names() const { return check_names_; }
 
@@ -127,6 +126,11 @@ public:
   modify_index connect_changed(std::string_view name) const;
 
   // -- commands --------------------------------------------------------------
+  /// Collects the records that commands change, until `take_edits`. A copy of
+  /// the table includes them, so a rollback also discards its edits.
+  void collect_edits() { edits_.emplace(); }
+  /// Empty if a restored table has replaced this one meanwhile.
+  catalog_edits take_edits();
   /// Adds the sessions that end because of the command to `ended`.
   status apply(modify_index at, const model::catalog_register& command,
                model::change_set& changes, std::vector<model::session>& ended);
@@ -211,7 +215,8 @@ private:
   void store(const service_ptr& old, const service_ptr& next);
   void store(const check_ptr& old, const check_ptr& next);
   void store(const session_ptr& old, const session_ptr& next);
-  void count_instance(const model::service& instance, count_change change);
+  void count_instance(const model::service& instance,
+                      const model::check_list& checks, count_change change);
   void count_sidecars(const model::service& of, count_change change);
   void count_check(const model::check& record, count_change change);
   static std::string address_prefix(std::string_view address);
@@ -233,18 +238,17 @@ private:
   radix_tree<service_ptr> by_connect_;     // folded target \0 folded node \0 id
   sized_tree<check_ptr> checks_;           // folded node \0 id
   radix_tree<check_ptr> service_checks_;   // folded node \0 service \0 id
-  radix_tree<check_ptr> named_checks_;     // folded name \0 folded node \0 id
+  key_index named_checks_;                 // folded service name
   sized_tree<session_ptr> sessions_;       // id
   radix_tree<session_ptr> node_sessions_;  // folded node \0 id
   sized_tree<coordinate_ptr> coordinates_; // folded node \0 folded segment
   radix_tree<modify_index> service_changed_; // folded name
   sized_tree<modify_index> connect_changed_; // folded target
-  radix_tree<node_ptr> node_addresses_;      // address \0 folded node
-  radix_tree<service_ptr> by_address_;       // address \0 folded node \0 id
-  radix_tree<service_ptr> by_kind_;          // kind \0 folded node \0 id
-  radix_tree<service_ptr> by_destination_;   // folded node \0 target id \0 id
-  radix_tree<check_ptr> failing_checks_;     // status \0 folded node \0 id
-  tag_census census_;
+  key_index node_addresses_;
+  key_index by_address_;     // of services
+  key_index by_kind_;        // of services
+  key_index by_destination_; // folded node \0 target id
+  key_index failing_checks_; // status
   instance_census instance_census_;
   name_counts service_names_; // folded
   name_counts mesh_kinds_;
@@ -252,6 +256,7 @@ private:
   std::size_t billable_ = 0;
   std::size_t ttl_sessions_ = 0;
   table_indexes indexes_;
+  std::optional<catalog_edits> edits_;
 };
 
 /// Whether an instance belongs to a service in the mesh.

@@ -16,7 +16,7 @@ public:
     name_counts tags;
     name_counts check_types;
     name_counts sidecars;
-    name_counts create_indexes; // big-endian, of instances without a kind
+    name_counts create_indexes; // of instances without a kind
 
     /// The create index of the oldest instance without a kind.
     std::optional<modify_index> first_created() const;
@@ -29,8 +29,16 @@ public:
   /// For a check of an instance that is not a sidecar.
   void update(const model::service& instance, const model::check& check,
               count_change change);
-  /// For an instance that is not a sidecar, and retains its name and kind.
-  void retag(const model::service& old, const model::service& next);
+  /// For an instance that retains its name, kind and owner.
+  void retag(const model::service& old, const model::service& next,
+             const model::service* owner);
+
+  struct name_totals {
+    std::size_t instances = 0;
+    std::size_t tags = 0; // different ones
+  };
+  /// Of all names as they are written. Sidecars count under their own names.
+  std::map<std::string, name_totals> totals() const;
 
   /// By name, as it is written.
   const radix_tree<service_counts>& services() const { return services_; }
@@ -39,7 +47,15 @@ public:
   }
 
 private:
+  struct sidecar_counts {
+    std::size_t instances = 0;
+    name_counts tags;
+  };
+
+  void update_sidecar(const model::service& sidecar, count_change change);
+
   radix_tree<service_counts> services_;
+  radix_tree<sidecar_counts> sidecars_; // by their own names
   name_counts nodes_;
 };
 

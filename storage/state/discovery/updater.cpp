@@ -25,6 +25,12 @@ public:
     });
   }
 
+  template <class Record>
+  void follow(const record_edits<Record>& edits) {
+    for (const auto& edit : edits)
+      on_change(edit.before.get(), edit.after.get());
+  }
+
   void finish(model::change_set& changes) {
     if (edited_) {
       edited_->settle(at_);
@@ -108,22 +114,18 @@ private:
 
 discovery_updater::discovery_updater(const state& before)
     : mesh_(before.mesh), has_floors_(before.floors != nullptr),
-      restored_(before.restored) {
-  if (has_floors_) {
-    services_ = before.catalog.service_records();
-    checks_ = before.catalog.check_records();
-  }
-}
+      restored_(before.restored) {}
 
 void discovery_updater::update(state& after, modify_index at,
+                               const catalog_edits& edits,
                                model::change_set& changes) const {
   if (after.restored != restored_ || (!has_floors_ && after.mesh == mesh_))
     return;
   static const mesh_table empty;
   discovery_step step(after, at);
   if (has_floors_) {
-    step.compare(services_, after.catalog.service_records());
-    step.compare(checks_, after.catalog.check_records());
+    step.follow(edits.services);
+    step.follow(edits.checks);
   }
   step.compare((mesh_ ? *mesh_ : empty).entry_records(),
                mesh_of(after).entry_records());

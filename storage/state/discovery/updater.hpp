@@ -10,12 +10,10 @@ namespace praetor::storage {
 class discovery_updater {
 public:
   explicit discovery_updater(const state& before);
-  void update(state& after, modify_index at, model::change_set& changes) const;
+  void update(state& after, modify_index at, const catalog_edits& edits,
+              model::change_set& changes) const;
 
 private:
-  // Both are empty while no service has a floor.
-  radix_tree<catalog_table::service_ptr> services_;
-  radix_tree<catalog_table::check_ptr> checks_;
   std::shared_ptr<const mesh_table> mesh_;
   bool has_floors_;
   modify_index restored_;

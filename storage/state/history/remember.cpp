@@ -85,7 +85,6 @@ memory::memory(state& on, modify_index at, const model::command& command,
   compares_ = !changes_keys_only(command);
   if (!compares_)
     return;
-  catalog_ = on.catalog.records();
   queries_ = on.queries;
   acl_ = on.acl;
   mesh_ = on.mesh;
@@ -110,6 +109,13 @@ void memory::compare(const Tree& before, const Tree& now,
   });
 }
 
+template <class Record>
+void memory::add_edits(const record_edits<Record>& edits,
+                       model::change_kind kind) {
+  for (const auto& edit : edits)
+    add(kind, edit.before, edit.after);
+}
+
 void memory::compare_catalog(const catalog_table::record_trees& before,
                              const catalog_table::record_trees& now) {
   using model::change_kind;
@@ -131,9 +137,12 @@ void memory::compare_imports(const state& now) {
                                });
 }
 
-void memory::compare_tables(const state& now) {
+void memory::compare_tables(const state& now, const catalog_edits& edits) {
   using model::change_kind;
-  compare_catalog(catalog_, now.catalog.records());
+  add_edits(edits.nodes, change_kind::node);
+  add_edits(edits.services, change_kind::service);
+  add_edits(edits.checks, change_kind::check);
+  add_edits(edits.sessions, change_kind::session);
   compare_imports(now);
   compare(queries_.records(), now.queries.records(), change_kind::query);
   auto& acl = now.acl;
@@ -194,7 +203,8 @@ void memory::begin_anew(state& on) {
                      model::change_kind::restore});
 }
 
-void memory::note(state& on, model::change_set& changes) {
+void memory::note(state& on, const catalog_edits& edits,
+                  model::change_set& changes) {
   // The journal's size, not the tree's, bounds the cost of recording a delete.
   if (auto displaced = count_displaced(changes, bounds_);
       displaced > 0 && is_active_ && on.journal.is_kept()) {
@@ -214,7 +224,7 @@ void memory::note(state& on, model::change_set& changes) {
   if (roster_)
     compare_roster(*roster_, on.journal.roster());
   if (compares_)
-    compare_tables(on);
+    compare_tables(on, edits);
   for (auto& one : found_)
     on.journal.append(std::move(one));
 }

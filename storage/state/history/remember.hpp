@@ -1,8 +1,8 @@
 #pragma once
 
-// Finds out what a command has changed, for the journal. Keys tell by
-// themselves; of all other records, the tables before and after the command are
-// compared.
+// Finds out what a command has changed, for the journal. Keys and the local
+// catalog report their changes. Of all other records, the tables before and
+// after the command are compared.
 
 #include "storage/state/store.hpp"
 
@@ -29,15 +29,17 @@ public:
 
   /// Adds the changes to the journal of the state; takes the versions of keys
   /// from `changes`.
-  void note(state& on, model::change_set& changes);
+  void note(state& on, const catalog_edits& edits, model::change_set& changes);
 
 private:
   template <class Tree>
   void compare(const Tree& before, const Tree& now, model::change_kind kind);
+  template <class Record>
+  void add_edits(const record_edits<Record>& edits, model::change_kind kind);
   void compare_catalog(const catalog_table::record_trees& before,
                        const catalog_table::record_trees& now);
   void compare_imports(const state& now);
-  void compare_tables(const state& now);
+  void compare_tables(const state& now, const catalog_edits& edits);
   void compare_roster(const model::roster& before, const model::roster& now);
   void begin_anew(state& on);
   void add(model::change_kind kind, std::shared_ptr<const void> before,
@@ -47,7 +49,6 @@ private:
   bool compares_ = false;
   modify_index at_;
   model::stamp when_;
-  catalog_table::record_trees catalog_;
   query_table queries_;
   acl_table acl_;
   std::shared_ptr<const mesh_table> mesh_;

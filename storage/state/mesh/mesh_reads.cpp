@@ -226,7 +226,9 @@ void tell_gateways(const state& of, std::size_t first,
   for (auto kind :
        {entry_kind::ingress_gateway, entry_kind::terminating_gateway})
     for (auto& gateway : of.mesh->list(kind)) {
-      concerned.insert(model::topic::service(model::fold(gateway->name)));
+      auto name = model::fold(gateway->name);
+      concerned.insert(
+          {model::topic::service(name), model::topic::service_health(name)});
       has_wildcards = has_wildcards || has_wildcard(*gateway);
     }
   if (has_wildcards)

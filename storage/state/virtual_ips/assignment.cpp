@@ -72,6 +72,14 @@ struct virtual_ip_candidates {
   void add(const model::intention& rule, bool is_written) {
     (is_written ? written : removed).insert(rule.destination.name);
   }
+  void add(const record_edits<model::service>& edits) {
+    for (const auto& edit : edits) {
+      if (edit.before)
+        add(*edit.before, false);
+      if (edit.after)
+        add(*edit.after, true);
+    }
+  }
 
   template <class Tree>
   void compare(const Tree& before, const Tree& after) {
@@ -94,13 +102,12 @@ bool needs_virtual_ips(const state& current) {
 
 virtual_ip_assigner::virtual_ip_assigner(const state& before)
     : restored_(before.restored) {
-  if (!mesh_of(before).virtual_ips.is_enabled())
-    return;
-  services_ = before.catalog.service_records();
-  mesh_ = before.mesh;
+  if (mesh_of(before).virtual_ips.is_enabled())
+    mesh_ = before.mesh;
 }
 
 void virtual_ip_assigner::update(state& after, modify_index at,
+                                 const catalog_edits& edits,
                                  model::change_set& changes) const {
   if (!mesh_of(after).virtual_ips.is_enabled() || after.restored != restored_ ||
       (after.mesh == mesh_ && after.catalog.services_changed() != at))
@@ -109,8 +116,10 @@ void virtual_ip_assigner::update(state& after, modify_index at,
   static const mesh_table empty;
   const auto& before = mesh_ ? *mesh_ : empty;
   virtual_ip_candidates names;
-  names.compare<decltype(services_)>(services_,
-                                     after.catalog.service_records());
+  if (mesh_)
+    names.add(edits.services);
+  else
+    names.compare({}, after.catalog.service_records());
   names.compare(before.entry_records(), after.mesh->entry_records());
   names.compare(before.intention_records(), after.mesh->intention_records());
   // A local record must not affect the address of an imported service.

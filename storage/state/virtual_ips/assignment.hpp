@@ -17,12 +17,12 @@ bool needs_virtual_ips(const state& current);
 class virtual_ip_assigner {
 public:
   explicit virtual_ip_assigner(const state& before);
-  void update(state& after, modify_index at, model::change_set& changes) const;
+  void update(state& after, modify_index at, const catalog_edits& edits,
+              model::change_set& changes) const;
 
 private:
-  // Both are empty while virtual IPs are disabled, so that all records count as
-  // new for the command that enables them.
-  radix_tree<catalog_table::service_ptr> services_;
+  // Null while virtual IPs are disabled. All records count as new for the
+  // command that enables them.
   std::shared_ptr<const mesh_table> mesh_;
   modify_index restored_;
 };

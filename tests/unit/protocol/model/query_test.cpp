@@ -49,9 +49,11 @@ TEST_CASE("every read of health watches its topic") {
   CHECK(topics(query_kind::health_node, "n") == texts{topic::node_checks("n")});
   CHECK(topics(query_kind::health_checks, "w") ==
         texts{topic::service_checks("w")});
-  CHECK(topics(query_kind::health_service, "w") == texts{topic::service("w")});
-  CHECK(topics(query_kind::health_connect, "w") ==
-        texts{topic::connect("w"), topic::gateways});
+  CHECK(topics(query_kind::health_service, "w") ==
+        texts{topic::service("w"), topic::service_health("w")});
+  CHECK(
+      topics(query_kind::health_connect, "w") ==
+      texts{topic::connect("w"), topic::gateways, topic::connect_health("w")});
   CHECK(topics(query_kind::health_state, "any") == texts{topic::all_checks});
 }
 

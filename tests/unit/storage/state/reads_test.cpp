@@ -235,6 +235,10 @@ void check_step(follower& one, const state& now, const change_set& changes) {
   CAPTURE(now.applied);
   auto answer = evaluate(now, one.query);
   storage::add_virtual_addresses(answer.records, mesh_of(now));
+  if (one.query.kind == query_kind::catalog_service ||
+      one.query.kind == query_kind::catalog_connect)
+    for (auto& entry : std::get<entry_list>(answer.records))
+      entry.checks.clear(); // their responses omit the checks
   auto records = records_of(answer);
   auto version = version_of(now, one.query);
   REQUIRE(answer.index >= 1);

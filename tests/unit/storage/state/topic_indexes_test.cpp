@@ -103,12 +103,12 @@ row row_of(query_kind kind) {
   case catalog_nodes:
     return {"Nn"};
   case catalog_node:
+  case catalog_service:
+  case catalog_connect:
     return {"NS"};
   case node_info:
   case health_service:
   case health_connect:
-  case catalog_service: // shares its index with the health queries
-  case catalog_connect:
     return {"NSH"};
   case health_node:
   case health_checks:

@@ -65,6 +65,9 @@ void check_lookups(const catalog_table& catalog) {
   std::erase_if(critical,
                 [](auto& check) { return check->status != "critical"; });
   REQUIRE(catalog.checks_in_state("critical") == critical);
+  auto of_db = catalog.checks_in_state("");
+  std::erase_if(of_db, [](auto& check) { return check->service_name != "db"; });
+  REQUIRE(catalog.checks_of_service("DB") == of_db);
   auto nodes = catalog.nodes();
   std::erase_if(nodes,
                 [](auto& node) { return node->address == "127.0.0.10"; });
@@ -99,6 +102,21 @@ void check_lookups(const catalog_table& catalog) {
           groups["connect-proxy"].size());
   const auto* db = catalog.instance_counts().services().find("db");
   REQUIRE((db ? db->first_created() : std::nullopt) == oldest);
+}
+
+void check_name_totals(const catalog_table& catalog) {
+  std::map<std::string, std::set<std::string>> tags;
+  std::map<std::string, std::size_t> instances;
+  for (const auto& instance : catalog.service_records().values("")) {
+    tags[instance->name].insert(instance->tags.begin(), instance->tags.end());
+    ++instances[instance->name];
+  }
+  const auto totals = catalog.instance_counts().totals();
+  REQUIRE(totals.size() == instances.size());
+  for (const auto& [name, counts] : totals) {
+    REQUIRE(counts.instances == instances[name]);
+    REQUIRE(counts.tags == tags[name].size());
+  }
 }
 
 // The contents of a summary, as numbers by description.
@@ -188,11 +206,67 @@ TEST_CASE("catalog indexes agree with the records after changes and reloads") {
     if (at % 50 == 0)
       state = reloaded(state);
     check_lookups(state.catalog);
+    check_name_totals(state.catalog);
     const auto& who = tokens[at % tokens.size()];
     auto visible = all_entries(state.catalog);
     model::permitted(who, visible);
     REQUIRE(summary_facts({state.catalog, &who}) == scanned_facts(visible));
   }
+}
+
+void check_edits(const auto& edits, const auto& before, const auto& after) {
+  auto edit = edits.begin();
+  before.each_change(after, [&](const auto& key, auto* old, auto* next) {
+    REQUIRE((edit != edits.end()));
+    REQUIRE(edit->key == key);
+    REQUIRE(edit->before.get() == (old ? old->get() : nullptr));
+    REQUIRE(edit->after.get() == (next ? next->get() : nullptr));
+    ++edit;
+  });
+  REQUIRE((edit == edits.end()));
+}
+
+TEST_CASE("the edits of a catalog are the differences of its trees, in order") {
+  prng random(tests::seed() + 7406);
+  catalog_table catalog;
+  for (modify_index at = 1; at <= 400; ++at) {
+    const auto before = catalog.records();
+    catalog.collect_edits();
+    // As in a transaction, the steps may change one record repeatedly.
+    for (auto steps = random.below(6); steps > 0; --steps) {
+      model::change_set changes;
+      std::vector<model::session> ended;
+      auto step = random_change(random, std::to_string((at * 10) + steps));
+      if (const auto* put = std::get_if<model::catalog_register>(&step))
+        (void)catalog.apply(at, *put, changes, ended);
+      else if (const auto* drop = std::get_if<model::catalog_deregister>(&step))
+        (void)catalog.apply(at, *drop, changes, ended);
+      else
+        (void)catalog.apply(at, std::get<model::session_create>(step), changes);
+    }
+    const auto edits = catalog.take_edits();
+    const auto after = catalog.records();
+    check_edits(edits.nodes, before.nodes, after.nodes);
+    check_edits(edits.services, before.services, after.services);
+    check_edits(edits.checks, before.checks, after.checks);
+    check_edits(edits.sessions, before.sessions, after.sessions);
+  }
+}
+
+TEST_CASE("registrations of one batch change the catalog's trees in place") {
+  storage::state state;
+  auto register_port = [&](int port) {
+    model::catalog_register command{{.name = "n"}};
+    command.service = model::service{.id = "web", .name = "web", .port = port};
+    model::change_set changes;
+    (void)storage::apply(state, state.applied + 1, command, changes, {1});
+    return state.catalog.service_records().find(
+        storage::record_key({"n", "web"}));
+  };
+  const auto* leaf = register_port(1);
+  REQUIRE(register_port(2) == leaf);
+  CHECK((*leaf)->port == 2);
+  CHECK(state.journal.size() == 3);
 }
 
 } // namespace catalog_indexes_test
