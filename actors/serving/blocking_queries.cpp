@@ -153,10 +153,10 @@ http::rendered_ptr with_known_index(blocking_queries_ptr self,
 std::size_t known_hash(blocking_queries_ptr self, group& waiting,
                        const http::read_action& read,
                        const storage::state& current) {
-  if (!compares_results(read.query, read.options.has_sole_index) ||
+  auto& readers = *self->state.readers;
+  if (!readers.compares_results(read, current) ||
       read.options.index > storage::newest_index(current))
     return 0;
-  auto& readers = *self->state.readers;
   auto response = readers.answer(read, current, [&] { return waiting.client; });
   auto newest = readers.newest();
   auto changed = topics_of(self).last_change(*newest, read.query);

@@ -22,11 +22,19 @@ def index_of(node, path, index=0, wait="300ms"):
     return node.http("GET", f"{path}?index={index}&wait={wait}").ok().index
 
 
-def start(binary, home):
-    server = Node(binary, "-server", "-bootstrap", "-node=s",
+def count_waiting(server):
+    gauges = server.get("/v1/agent/metrics")["Gauges"]
+    return sum(gauge["Value"] for gauge in gauges
+               if gauge["Name"].endswith("rpc.queries_blocking"))
+
+
+def start(binary, home, config=None):
+    server = Node(binary, "-server", "-bootstrap", "-node=s", config=config,
                   data_dir=home / "s").start()
     agent = Node(binary, "-node=a", f"-retry-join={server.address}",
-                 data_dir=home / "a").start()
+                 config=config, data_dir=home / "a").start()
+    until("the token exists",
+          lambda: server.http("GET", "/v1/catalog/nodes").status == 200)
     for name in "sa":
         until("a member", lambda n=name: server.get(f"/v1/health/node/{n}"))
     register(server, "mine", 1)
@@ -108,15 +116,10 @@ def selected(binary, home):
     queries = [(node, path, node.http("GET", path).ok())
                for node in (server, agent) for path in paths]
 
-    def count_waiting():
-        gauges = server.get("/v1/agent/metrics")["Gauges"]
-        return sum(gauge["Value"] for gauge in gauges
-                   if gauge["Name"].endswith("rpc.queries_blocking"))
-
     with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
         waits = [pool.submit(node.http, "GET", f"{path}&index={first.index}")
                  for node, path, first in queries]
-        until("all queries wait", lambda: count_waiting() >= len(queries))
+        until("all queries wait", lambda: count_waiting(server) >= len(queries))
         register(server, "other", 1)
         done, _ = concurrent.futures.wait(waits, 0.5)
         until("the cached index follows", lambda: (
@@ -126,6 +129,69 @@ def selected(binary, home):
         equal(len(done), 0, "queries that returned early")
         for wait, (_, path, _) in zip(waits, queries, strict=True):
             equal(wait.result().ok().body, server.http("GET", path).body, path)
+
+
+def check_wakes(nodes, paths, unrelated, related):
+    """The queries wait through the first write, and return after the second."""
+    queries = [(node, path, node.http("GET", path).ok().index)
+               for node in nodes for path in paths]
+    others = count_waiting(nodes[0])
+    with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
+        waits = {pool.submit(node.http, "GET", f"{path}&index={index}"): path
+                 for node, path, index in queries}
+        until("all queries wait",
+              lambda: count_waiting(nodes[0]) >= others + len(queries))
+        unrelated()
+        early, _ = concurrent.futures.wait(waits, 0.5)
+        related()
+        equal([waits[wait] for wait in early], [], "early responses")
+        for wait, path in waits.items():
+            equal(wait.result().ok().json(), nodes[0].get(path), path)
+
+
+@test("the catalog waits through checks, and ?passing through failing nodes")
+def health_changes(binary, home):
+    server, _ = nodes = start(binary, home)
+    check_wakes(
+        nodes, ["/v1/catalog/service/web?stale",
+                "/v1/catalog/service/web?near=_zone"],
+        lambda: server.put("/v1/catalog/register", {
+            "Node": "mine", "SkipNodeUpdate": True,
+            "Check": {"Name": "c", "Status": "passing", "Output": "new"}}),
+        lambda: register(server, "other", 1, "critical"))
+    check_wakes(nodes, ["/v1/health/service/web?passing"],
+                lambda: register(server, "other", 2, "critical"),
+                lambda: register(server, "other", 2))
+
+
+@test("a query waits through changes that its token cannot see")
+def hidden(binary, home):
+    root = "11111111-2222-4333-8444-555555555555"
+    server, _ = nodes = start(binary, home, {"acl": {
+        "enabled": True, "default_policy": "deny",
+        "tokens": {"initial_management": root, "default": root}}})
+    policy = server.put("/v1/acl/policy", {"Name": "mine", "Rules": "\n".join(
+        f'{resource} {{ policy = "read" }}' for resource in (
+            'node "mine"', 'service "web"', 'key "app/mine"'))}).json()["ID"]
+
+    def create_token(*policies):
+        return server.put("/v1/acl/token", {
+            "Policies": [{"ID": link} for link in policies]}).json()["SecretID"]
+
+    def write(name):
+        register(server, name, 2, "warning")
+        server.put(f"/v1/kv/app/{name}", "new")
+
+    server.put("/v1/kv/app/mine", "old")
+    token = create_token(policy)
+    # The first hidden record adds a header to the response.
+    write("first")
+    check_wakes(nodes, [f"/v1/{path}&token={token}" for path in (
+        "health/service/web?stale", "health/state/any?stale",
+        "kv/app/?recurse")],
+        lambda: write("other"), lambda: write("mine"))
+    check_wakes(nodes, [f"/v1/acl/tokens?policy={policy}"], create_token,
+                lambda: create_token(policy))
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@
 #include "http/replies.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/model/acl/read_scope.hpp"
+#include "protocol/model/query_descriptor.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/read_cost.hpp"
 
@@ -64,6 +65,29 @@ http::rendered_ptr response_cache::refused(const http::read_action& asked,
                                            const storage::state& state) {
   auto from = rights_of(asked, state);
   return from ? actors::refused(asked, *from) : nullptr;
+}
+
+bool response_cache::compares_results(const http::read_action& read,
+                                      const storage::state& state) {
+  const auto& query = read.query;
+  if (has_trait(query, model::query_trait::compared))
+    return true;
+  // A cached view needs each index, and compares by itself. In Consul, `?keys`
+  // reports any write below its prefix, and clients rely on that.
+  if (!read.options.has_sole_index || query.delta_after ||
+      query.kind == model::query_kind::kv_keys)
+    return false;
+  if (query.tag_filter || query.passing_only || !query.filter.empty() ||
+      !query.node_meta.empty() || query.linked != model::acl_selector::any)
+    return true;
+  auto rights = rights_of(read, state);
+  const bool may_hide =
+      rights && rights->who &&
+      !model::read_scope(**rights->who, query).value_or("").empty();
+  // A summary of a large catalog is too slow to rebuild after each change. The
+  // web UI reloads the intentions whenever the topology returns.
+  return may_hide && !query.is_topology() &&
+         (read.takes_records || !storage::takes_long(state, query));
 }
 
 // Both grow only, and so does their sum when one of them does.

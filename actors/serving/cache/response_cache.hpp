@@ -81,6 +81,10 @@ public:
   /// Why whoever asks may not; null: may.
   http::rendered_ptr refused(const http::read_action& asked,
                              const storage::state& state);
+  /// Whether a blocking query watches more than it returns, so that only a
+  /// different result should end its wait.
+  bool compares_results(const http::read_action& read,
+                        const storage::state& state);
 
   /// Names the servers that `renew_rights` asks.
   void ask_rights_of(rights_source servers) { servers_ = std::move(servers); }

@@ -4,20 +4,9 @@
 // blocking query can keep waiting.
 
 #include "http/rendered.hpp"
-#include "protocol/model/query_descriptor.hpp"
 #include "protocol/model/record_set.hpp"
 
 namespace praetor::actors {
-
-/// Whether most of the changes that the query watches leave its result as is.
-/// A cached view of a selection needs each index, and compares by itself.
-inline bool compares_results(const model::read_query& query,
-                             bool has_sole_index) {
-  const bool selects =
-      query.tag_filter || !query.filter.empty() || !query.node_meta.empty();
-  return (selects && has_sole_index && !query.delta_after) ||
-         has_trait(query, model::query_trait::compared);
-}
 
 /// Hashes a body once for all watchers that share it.
 class result_hasher {
