@@ -11,6 +11,15 @@ span report_schedule::jitter() {
   return span(rng_.below(static_cast<std::uint64_t>(window.count()) + 1));
 }
 
+// At the shortest interval, unchanged reports are a third of an idle agent's
+// packets. A server allows three intervals before it misses one.
+span report_schedule::repeat_delay() {
+  constexpr std::size_t small_pool_max = 20;
+  return std::max(staggered_interval(), pool_size_ > small_pool_max
+                                            ? report_interval_min * 3 / 2
+                                            : span{});
+}
+
 void report_schedule::add_server(const std::string& name, instant now) {
   auto& due = servers_[name].due;
   due = std::min(due, now + jitter());
@@ -53,7 +62,7 @@ void report_schedule::on_response(const std::string& name,
   }
   target.failures = 0;
   interval_ = receipt->interval;
-  target.due = std::min(target.due, now + interval_ - jitter());
+  target.due = std::min(target.due, now + repeat_delay());
   // The server has read its clock at some time during the round trip.
   auto most = static_cast<std::int64_t>(unix_ms - receipt->unix_ms);
   auto least = most - (now - *sent) / std::chrono::milliseconds(1);

@@ -21,6 +21,7 @@ public:
   void add_server(const std::string& name, instant now);
   void remove_server(const std::string& name) { servers_.erase(name); }
   void on_change(instant now);
+  void set_pool_size(std::size_t members) { pool_size_ = members; }
   /// Each returned server must get a call of `on_response`.
   std::vector<std::string> take_due(instant now);
   void on_response(const std::string& name,
@@ -45,9 +46,11 @@ private:
   };
 
   span jitter();
+  span repeat_delay();
 
   std::map<std::string, server> servers_;
   span interval_ = report_interval_min;
+  std::size_t pool_size_ = 0;
   prng rng_;
 };
 

@@ -261,6 +261,7 @@ void health_monitor::tick() {
   check_server_connections();
   run_periodic_checks();
   collect_problems();
+  schedule_.set_pool_size(context_->published->gossip.lan_members);
   for (const auto& server : schedule_.take_due(context_->time->now()))
     send_report(server);
 }

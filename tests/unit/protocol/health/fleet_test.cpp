@@ -92,6 +92,20 @@ TEST_CASE("a report is sent after a change, a failure and each interval") {
   CHECK(schedule.take_due(instant(10s)) == names{"s"});
 }
 
+TEST_CASE("a larger pool delays only unchanged reports") {
+  report_schedule schedule(1);
+  schedule.set_pool_size(21);
+  schedule.add_server("s", {});
+  REQUIRE(schedule.take_due({}) == names{"s"});
+  schedule.on_response("s", report_receipt(), {}, 0);
+  CHECK(schedule.interval() == 10s);
+  CHECK(schedule.take_due(instant(14s)).empty());
+  CHECK(schedule.take_due(instant(15s)) == names{"s"});
+  schedule.on_response("s", report_receipt(), instant(15s), 0);
+  schedule.on_change(instant(16s));
+  CHECK(schedule.take_due(instant(16s)) == names{"s"});
+}
+
 TEST_CASE("clock skew excludes the round trip and a minority of servers") {
   report_schedule schedule(1);
   auto measure = [&](const char* server, std::uint64_t server_ms) {
