@@ -6,6 +6,7 @@
 // requests for other datacenters.
 
 #include "dns/answer.hpp"
+#include "http/api_response.hpp"
 #include "http/read_options.hpp"
 #include "http/rendered.hpp"
 #include "http/route_policy.hpp"
@@ -76,6 +77,11 @@ enum class saved_use : std::uint8_t {
   never, // but its response is saved, whatever the route
 };
 
+/// Receives new results of a blocking query that stays open. Any thread may
+/// call it.
+using update_listener =
+    std::shared_ptr<const std::function<void(http::api_response)>>;
+
 /// An HTTP client's request, for a server to execute.
 struct remote_request {
   /// Identifies the request in `at::unwatch`; the sender draws it at random.
@@ -93,6 +99,7 @@ struct remote_request {
   /// Saves a lookup if the sender has routed `target`. It is not transmitted.
   const http::route_policy* policy = nullptr;
   saved_use saved = saved_use::if_stale; // not transmitted
+  update_listener on_update = {};        // not transmitted
 };
 
 inline const http::route_policy& policy_of(const remote_request& request) {
@@ -121,7 +128,7 @@ inline bool is_read(const remote_request& request) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_request& x) {
   auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-         local_received_at, local_policy, local_saved] = x;
+         local_received_at, local_policy, local_saved, local_on_update] = x;
   return f(ticket, node, method, target, headers, body, shows_wan_addresses);
 }
 

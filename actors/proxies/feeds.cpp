@@ -67,6 +67,17 @@ void query_feed_later(proxy_feeds_ptr self, feed& source, span delay) {
                                                  source.number);
 }
 
+// Saves a request for each change, which a deploy would repeat for each token.
+update_listener listen_for_updates(proxy_feeds_ptr self, feed& source) {
+  source.update = std::make_shared<feed_update>();
+  auto store = [send = sender_to(self), number = source.number,
+                update = source.update](http::api_response response) {
+    if (!update->exchange(std::move(response)))
+      send(at::update::value, number);
+  };
+  return std::make_shared<update_listener::element_type>(std::move(store));
+}
+
 void query_feed(proxy_feeds_ptr self, feed& source,
                 void (*done)(proxy_feeds_ptr, feed&,
                              const http::api_response&)) {
@@ -77,6 +88,8 @@ void query_feed(proxy_feeds_ptr self, feed& source,
     if (!source.borrowed) // its streams are about to be closed
       return query_feed_later(self, source, http::xds::retry_step);
     query.token = source.borrowed->secret;
+  } else {
+    query.on_update = listen_for_updates(self, source);
   }
   // The agent's views serve the query, even while no server is reachable.
   query.headers = {
@@ -116,19 +129,9 @@ bool is_transient(const feed& source, const http::api_response& response) {
          (response.status == 503 && is_rate_limited(response.body));
 }
 
-void on_feed_response(proxy_feeds_ptr self, feed& source,
+// Returns the pause before the next query.
+span take_feed_result(proxy_feeds_ptr self, feed& source,
                       const http::api_response& response) {
-  // The response may reflect permissions that the scope does not have.
-  if (source.borrowed &&
-      !self->state.parts->tokens->is_current(*source.borrowed)) {
-    source.follows.begin_anew();
-    return query_feed(self, source, on_feed_response);
-  }
-  report_feed(source.follows.question(), response);
-  if (source.borrowed && is_transient(source, response)) {
-    source.follows.begin_anew();
-    return query_feed_later(self, source, http::xds::retry_step);
-  }
   auto* sibling = response.records
                       ? &self->state.listed[source.follows.question()]
                       : nullptr;
@@ -151,14 +154,40 @@ void on_feed_response(proxy_feeds_ptr self, feed& source,
                            false, rights});
     source.newcomers.clear();
   }
-  if (next.pause == span{})
+  return next.pause;
+}
+
+void on_feed_response(proxy_feeds_ptr self, feed& source,
+                      const http::api_response& response) {
+  // The response may reflect permissions that the scope does not have.
+  if (source.borrowed &&
+      !self->state.parts->tokens->is_current(*source.borrowed)) {
+    source.follows.begin_anew();
     return query_feed(self, source, on_feed_response);
-  query_feed_later(self, source, next.pause);
+  }
+  report_feed(source.follows.question(), response);
+  if (source.borrowed && is_transient(source, response)) {
+    source.follows.begin_anew();
+    return query_feed_later(self, source, http::xds::retry_step);
+  }
+  const auto pause = take_feed_result(self, source, response);
+  if (pause == span{})
+    return query_feed(self, source, on_feed_response);
+  query_feed_later(self, source, pause);
 }
 
 feed* find_feed(proxy_feeds_ptr self, std::uint64_t number) {
   auto found = self->state.by_number.find(number);
   return found == self->state.by_number.end() ? nullptr : found->second;
+}
+
+void on_feed_update(proxy_feeds_ptr self, std::uint64_t number) {
+  auto* source = find_feed(self, number);
+  auto response = source ? source->update->exchange({}) : std::nullopt;
+  if (!response || !source->api.is_pending())
+    return;
+  report_feed(source->follows.question(), *response);
+  take_feed_result(self, *source, *response);
 }
 
 void start_feed(proxy_feeds_ptr self, feed& source) {
@@ -308,6 +337,7 @@ proxy_feeds(proxy_feeds_ptr self,
   self->state.parts = std::move(parts);
   return {
       [=](at::watch, const feed_wishes& given) { on_wishes(self, given); },
+      [=](at::update, std::uint64_t number) { on_feed_update(self, number); },
       [=](at::tick, std::uint64_t number) {
         auto* source = find_feed(self, number);
         if (source && !source->api.is_pending())

@@ -11,6 +11,7 @@
 #include "actors/serving/http/own_api.hpp"
 #include "http/xds/inquiry.hpp"
 
+#include <mutex>
 #include <set>
 
 namespace praetor::actors {
@@ -50,8 +51,26 @@ struct feed_wishes {
   client_id client{};
 };
 
+/// The latest unread result of a pending query. Another thread replaces it, so
+/// a busy loop skips versions instead of queuing them.
+class feed_update {
+public:
+  using response = std::optional<http::api_response>;
+
+  response exchange(response next) {
+    const std::scoped_lock lock(mutex_);
+    return std::exchange(unread_, std::move(next));
+  }
+
+private:
+  std::mutex mutex_;
+  response unread_;
+};
+
 using proxy_feeds_actor =
     caf::typed_actor<caf::reacts_to<at::watch, feed_wishes>,
+                     /// The feed of that number has an unread update.
+                     caf::reacts_to<at::update, std::uint64_t>,
                      /// Ask the question of that number again.
                      caf::reacts_to<at::tick, std::uint64_t>,
                      /// The charge of that question was evicted.
@@ -75,6 +94,7 @@ struct proxy_feeds_state {
     std::string token;
     http::xds::follower follows;
     std::uint64_t number = 0; // for its timer
+    std::shared_ptr<feed_update> update = {};
     own_api api{proxy_answer_bytes_max};
     timer_id timer = {};
     std::map<reader, client_id> readers = {};

@@ -39,6 +39,7 @@ void call_api(caf::scheduled_actor* self, const api_endpoint& endpoint,
                      std::move(call.headers),
                      std::move(call.body)};
   rpc.saved = call.saved;
+  rpc.on_update = std::move(call.on_update);
   auto pending =
       endpoint.receiver
           ? request(self, endpoint.receiver, at::call::value, std::move(rpc))

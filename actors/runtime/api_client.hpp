@@ -30,6 +30,9 @@ struct api_request {
   std::string body = {};
   std::vector<http::header> headers = {};
   saved_use saved = saved_use::if_stale;
+  /// For `own_api`. While a cached view has records, it passes each new version
+  /// here. The request still ends with any other result, or with its `wait`.
+  update_listener on_update = {};
 };
 
 /// Marks a saved answer. Its value is the remaining lifetime of the ACL token.

@@ -5,6 +5,7 @@ import contextlib
 import struct
 
 from node import Node, check, equal, main, test, until
+from pod_streams import ENDPOINTS, Fleet, Pod, register, sidecar
 from proxies import MESH
 from xds_stream import (
     LISTENER,
@@ -99,6 +100,41 @@ def before_each_response(binary, home):
             check(b"public" in stream.subscribe(LISTENER).next(), "a listener")
             narrow(server, policy)
             equal(stream.subscribe(SECRET, "leaf").next(), PERMISSION_DENIED)
+
+
+@test("sidecars follow a deploy only for as long as their own tokens permit")
+def deploy(binary, home):
+    server, client = agents(binary, home)
+    client.put("/v1/agent/service/register", {
+        "Name": "web", "Port": 8080, "Connect": {"SidecarService": {"Proxy": {
+            "Upstreams": [{"DestinationName": "db", "LocalBindPort": 9191}]}}}},
+        headers=ROOT)
+    fleet = Fleet()
+    grants = [token_with(server, f"p{number}", WRITE) for number in range(4)]
+    kept, deleted, narrowed, blinded = pods = [
+        fleet.connect(Pod("web-sidecar-proxy", token["SecretID"]), client)
+        for token, _ in grants]
+
+    def replace(number, *followers):
+        register(server, sidecar("db", "db", f"127.7.7.{number}"))
+        fleet.expect(ENDPOINTS, f"127.7.7.{number}", *followers)
+
+    for number in range(1, 5):
+        replace(number, *pods)
+    server.http("DELETE", f"/v1/acl/token/{grants[1][0]['AccessorID']}",
+                headers=ROOT).ok()
+    narrow(server, grants[2][1])
+    server.put(f"/v1/acl/policy/{grants[3][1]['ID']}", {
+        "Name": "p3", "Rules": WRITE + ' node_prefix "n1" { policy = "deny" }'},
+        headers=ROOT)
+    replace(5, kept)
+    fleet.expect_status(UNAUTHENTICATED, deleted)
+    fleet.expect_status(PERMISSION_DENIED, narrowed)
+    fleet.until("the hidden instance is gone", [blinded],
+                lambda pod: not pod.has(ENDPOINTS, "127.7.7.4"))
+    equal([pod.has(ENDPOINTS, "127.7.7.5") for pod in pods],
+          [True, False, False, False], "who has the new instance")
+    replace(6, kept)
 
 
 @test("requests that are not authorized yet hold bounded memory")

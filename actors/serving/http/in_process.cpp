@@ -64,6 +64,7 @@ bool activate_in_process(http_session_state& session,
   }
   limit_in_process_body(*parsed, session.services->bounds);
   session.activity = active_request{.request = std::move(parsed)};
+  session.active().on_update = call.on_update;
   return true;
 }
 

@@ -3,6 +3,7 @@
 // The two state machines of an HTTP session: the phase of its connection, and
 // its activity, which tracks the single request in progress.
 
+#include "actors/messages/remote.hpp"
 #include "actors/serving/http/audit_trail.hpp"
 #include "http/message.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
@@ -155,6 +156,7 @@ struct active_request {
   std::unique_ptr<snapshot_stream> snapshot = nullptr;
   quota_lease window_place = nullptr; // of a large request
   bool has_turn = false;
+  update_listener on_update = nullptr; // only from `own_api`
 };
 
 /// An event stream is open, and its next query has not started yet.

@@ -71,6 +71,7 @@ void add_fetch_details(http_session_state& session, const open_request& call,
   else
     leave(call, services, tracing::part::wait);
   query.request = std::move(rpc);
+  query.on_update = session.active().on_update;
 }
 
 } // namespace

@@ -1,6 +1,7 @@
 #include "actors/serving/views/agent_cache.hpp"
 
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/views/view_protocol.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::actors {
@@ -39,6 +40,14 @@ using agent_cache_ptr = io::pinned_ptr<agent_cache_actor, agent_cache_state>;
 
 void send_view_fetch(agent_cache_ptr self, view_output::fetch fetch);
 
+http::api_response view_update(const view_result& update) {
+  return {.status = 200,
+          .index = update.source.value_or(http::read_source()).index,
+          .headers = {{view_protocol::rights_header,
+                       std::to_string(update.rights)}},
+          .records = update.content->response()->records};
+}
+
 // Applies `input` to the table under its lock, then executes the output.
 void update_views(agent_cache_ptr self,
                   const std::function<void(view_table&, instant)>& input) {
@@ -59,6 +68,8 @@ void update_views(agent_cache_ptr self,
     else
       self->send(state.cluster, at::unwatch::value, ticket);
   }
+  for (const auto& [listener, update] : output.updates)
+    (*listener)(view_update(update));
   for (auto& [ticket, response] : output.results)
     if (auto client = state.clients.extract(ticket))
       client.mapped().promise.deliver(std::move(response));

@@ -153,6 +153,7 @@ void agent_view::add_client(const view_query& query, instant now) {
   added = {query.index, query.limits, now,
            is_first ? now + query.wait : grouped_deadline(now, query.wait)};
   if (is_cached()) {
+    added.on_update = query.on_update;
     added.needs_refresh = !is_fresh_for(query.limits, now);
     wake_at(added.needs_refresh ? now + stale_fallback_delay : added.deadline);
     // A subscription does not report a new index of an unchanged result.
@@ -424,7 +425,12 @@ void agent_view::on_cached_failure(const pending_fetch& fetch,
 void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
                               instant now) {
   // New permissions, or another server's certificate, raise no index.
-  bool is_changed = snapshot_.content && snapshot_.content != reply.content;
+  // An evicted view has only its stamp to compare.
+  bool is_changed = snapshot_.content
+                        ? snapshot_.content != reply.content
+                        : !snapshot_.stamp.empty() &&
+                              view_protocol::rights_in(snapshot_.stamp) !=
+                                  view_protocol::rights_in(reply.stamp);
   // A filter hides most changes of a service, but not their indexes.
   if (!is_changed && records())
     for (auto& [ticket, waiting] : clients_)
@@ -447,6 +453,12 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
     if (waiting.limits.must_revalidate && !waiting.is_covered)
       return std::nullopt;
     waiting.needs_refresh = false;
+    if (waiting.on_update && records() && can_subscribe_ && waiting.index > 0 &&
+        snapshot_.index > waiting.index && now < waiting.deadline) {
+      waiting.index = snapshot_.index;
+      context_.output.updates.emplace_back(waiting.on_update, response);
+      return std::nullopt;
+    }
     bool is_due = is_changed || !can_subscribe_ ||
                   snapshot_.index > waiting.index || now >= waiting.deadline;
     return is_due ? std::optional(response) : std::nullopt;

@@ -60,6 +60,7 @@ struct view_output {
 
   std::vector<fetch> fetches;
   std::vector<std::uint64_t> canceled; // tickets of fetches
+  std::vector<std::pair<update_listener, view_result>> updates;
   /// By the ticket of the client's request.
   std::vector<std::pair<std::uint64_t, view_result>> results;
 };
@@ -107,6 +108,7 @@ private:
     bool needs_refresh = false;
     /// The current fetch was sent after the client arrived.
     bool is_covered = false;
+    update_listener on_update = {};
   };
   struct pending_fetch {
     std::uint64_t ticket = 0;

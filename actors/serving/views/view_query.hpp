@@ -32,6 +32,7 @@ struct view_query {
   client_id client{}; // set only after a cache miss
   /// Identifies an anonymous client together with the path that it reads.
   std::optional<client_id> anonymous_path = {};
+  update_listener on_update = {}; // see `api_request`
 };
 
 /// Returns nothing if no view serves the request. The agent's proxies get

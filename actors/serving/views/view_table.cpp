@@ -39,7 +39,10 @@ void view_table::on_reply(const std::string& key, std::uint64_t ticket,
   if (entry == views_.end())
     return;
   auto& view = entry->second.view;
+  const auto earlier_updates = context_.output.updates.size();
   view.on_reply(ticket, reply, now);
+  if (context_.output.updates.size() > earlier_updates)
+    mark_used(entry->first);
   // One huge response must not displace all others.
   if (auto records = view.records();
       view.bytes() > context_.settings.bytes_max / 2 ||

@@ -97,6 +97,8 @@ struct table_fixture {
   view_query query{.key = "web", .wait = 1min};
   std::map<std::uint64_t, view_output::fetch> open; // by ticket
   std::vector<view_result> results;
+  std::vector<modify_index> updates;
+  std::string content_type;
   int fetches = 0;
   std::vector<http::header> headers{{view_protocol::stamp_header, "1/"}};
 
@@ -108,6 +110,8 @@ struct table_fixture {
     }
     for (auto ticket : output.canceled)
       open.erase(ticket);
+    for (auto& [listener, update] : output.updates)
+      updates.push_back(update.source.value_or(http::read_source()).index);
     for (auto& [ticket, response] : output.results)
       results.push_back(response);
   }
@@ -123,6 +127,7 @@ struct table_fixture {
     REQUIRE(fetch != open.end());
     table.on_reply(query.key, open.extract(fetch).key(),
                    {.status = status,
+                    .content_type = status == 200 ? content_type : "",
                     .headers = headers,
                     .body = std::move(body),
                     .is_read = true,
@@ -155,6 +160,43 @@ TEST_CASE_FIXTURE(table_fixture, "a client that is ahead causes one refresh") {
   reply(200, 6);
   REQUIRE(open.size() == 1);
   CHECK(open.begin()->second.request.target.starts_with("index=6&"));
+}
+
+TEST_CASE_FIXTURE(table_fixture, "a listener gets each version of the records "
+                                 "until its request ends") {
+  storage::record_list nodes;
+  auto add_node = [&](modify_index index) {
+    auto name = std::to_string(index);
+    nodes.put(storage::make_listed_record(
+        name, std::make_shared<const model::node>(model::node{.name = name})));
+    nodes.identity.index = index;
+    reply(200, index, storage::make_patch(nullptr, nodes));
+  };
+  content_type = view_protocol::patch_type;
+  query.on_update = std::make_shared<update_listener::element_type>();
+  ask();
+  add_node(5);
+  REQUIRE(std::exchange(results, {}).size() == 1);
+  ask(5);
+  add_node(6);
+  add_node(7);
+  REQUIRE(results.empty());
+  SUBCASE("with its wait") {
+    pass(1min);
+    add_node(8);
+  }
+  SUBCASE("with a denial") {
+    reply(403);
+  }
+  SUBCASE("with a lower index") {
+    add_node(2);
+  }
+  SUBCASE("with a body from an earlier release") {
+    content_type.clear();
+    reply(200, 8);
+  }
+  CHECK(results.size() == 1);
+  CHECK(updates == std::vector<modify_index>{6, 7});
 }
 
 TEST_CASE_FIXTURE(table_fixture, "a thousand blocking queries share a fetch") {
@@ -226,6 +268,17 @@ TEST_CASE_FIXTURE(table_fixture, "a view ends with its token's permissions") {
     reply(view_protocol::reset_status);
   }
   CHECK(age() == -1s);
+}
+
+TEST_CASE_FIXTURE(table_fixture, "an evicted view reports new permissions") {
+  ask(5);
+  reply(200, 5, std::string(60'000, 'x'));
+  REQUIRE(table.bytes() == 0);
+  headers = {{view_protocol::stamp_header, "2/"}};
+  reply(view_protocol::reset_status);
+  REQUIRE(results.empty());
+  reply(200, 5);
+  CHECK(results.size() == 1);
 }
 
 TEST_CASE_FIXTURE(table_fixture, "a delta that does not fit is fetched whole") {
