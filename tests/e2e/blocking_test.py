@@ -164,6 +164,23 @@ def health_changes(binary, home):
                 lambda: register(server, "other", 2))
 
 
+@test("a query for proxies waits through the gateways of other services")
+def gateways(binary, home):
+    server, _ = nodes = start(binary, home)
+
+    def link(service):
+        server.put("/v1/config", {"Kind": "terminating-gateway", "Name": "exit",
+                                  "Services": [{"Name": service}]})
+
+    server.put("/v1/catalog/register", {
+        "Node": "mine", "SkipNodeUpdate": True, "Service": {
+            "Kind": "terminating-gateway", "Service": "exit", "Port": 1}})
+    link("api")
+    check_wakes(nodes, [f"/v1/{kind}/connect/web?stale"
+                        for kind in ("catalog", "health")],
+                lambda: link("db"), lambda: link("web"))
+
+
 @test("a query waits through changes that its token cannot see")
 def hidden(binary, home):
     root = "11111111-2222-4333-8444-555555555555"

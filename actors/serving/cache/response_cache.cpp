@@ -80,6 +80,8 @@ bool response_cache::compares_results(const http::read_action& read,
   if (query.tag_filter || query.passing_only || !query.filter.empty() ||
       !query.node_meta.empty() || query.linked != model::acl_selector::any)
     return true;
+  if (has_trait(query, model::query_trait::of_proxies))
+    return true; // it watches the gateways of all services
   auto rights = rights_of(read, state);
   const bool may_hide =
       rights && rights->who &&
