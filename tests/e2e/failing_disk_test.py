@@ -11,6 +11,9 @@ from node import Node, check, contains, equal, main, test
 
 DEVICE_BYTES = 200 << 20
 POOL = "24m"
+# Some kernels' loop devices report a partly stored request as complete. A value
+# of this size spans several requests, so that one of them fails as a whole.
+VALUE_BYTES = 6 << 20
 
 
 def is_acknowledged(node, value):
@@ -39,11 +42,12 @@ def exits(binary, home):
         succeed("mkfs.ext4", "-q", "-b", "4096", "-O", "^has_journal", device)
         with mounted(home / "disk", "-o", "loop", device) as disk:
             node = Node(binary, "-server", "-bootstrap-expect=1",
+                        config={"limits": {"kv_max_value_size": VALUE_BYTES}},
                         data_dir=disk / "data").start()
             node.put("/v1/kv/kept", "1")
             succeed("sync", "--file-system", disk)
             use_up(pool)
-            check(not is_acknowledged(node, b"v" * 500_000), "a lost write")
+            check(not is_acknowledged(node, b"v" * VALUE_BYTES), "a lost write")
             equal(node.wait(), 1, "exit code")
             contains(node.log(), "Raft log storage failed")
             check("starting leave" not in node.log(), "it left the cluster")
