@@ -357,9 +357,9 @@ void on_server_list(leader_client_ptr self, const server_list& known) {
     return;
   for (auto& one : known.servers) {
     auto& there = state.neighbours[one.id];
-    if (one.id == state.self || there.address == one.address)
+    if (std::exchange(there.address, one.address) == one.address ||
+        one.id == state.self)
       continue;
-    there.address = one.address;
     there.raft = caf::actor_cast<raft_peer_actor>(
         state.carrier->reach(one.address, raft_name, io::priority::bulk));
     there.sessions = caf::actor_cast<session_expirer_actor>(

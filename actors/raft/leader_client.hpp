@@ -104,7 +104,8 @@ struct leader_client_state : leader_client_parts {
   /// Reads whose index is known, but not reached by our state yet.
   std::multimap<modify_index, reader> behind;
   /// Whole requests that the leader has, by ticket.
-  std::map<std::uint64_t, rpc_server_actor> forwarded;
+  /// Each has its receiver, and its ticket there.
+  std::map<std::uint64_t, std::pair<rpc_server_actor, std::uint64_t>> forwarded;
 };
 
 using leader_client_ptr =

@@ -119,10 +119,12 @@ void refuse(caf::typed_response_promise<remote_packet>& whom, const error&) {
   whom.deliver(remote_packet{});
 }
 
-rpc_server_actor leading_rpc_server(leader_client_state& state) {
-  auto found =
-      state.neighbours.find(state.readers->raft.current_leadership()->leader);
-  if (found == state.neighbours.end())
+// It is this server's own if it has won an election while the request waited.
+rpc_server_actor leading_rpc_server(leader_client_state& state,
+                                    const node_id& leader) {
+  auto found = state.neighbours.find(leader);
+  if (found == state.neighbours.end() ||
+      (leader == state.self && !state.readers->raft.is_leader()))
     return {};
   auto& there = found->second;
   if (!there.rpc_server)
@@ -139,11 +141,17 @@ void send_on(leader_client_ptr self, Atom kind,
     hold(self, {job->until, [=] { send_on(self, kind, job); },
                 [=](error why) { refuse(job->promise, std::move(why)); }});
   };
-  auto whom = leading_rpc_server(state);
+  const auto leader = state.readers->raft.current_leadership()->leader;
+  auto whom = leading_rpc_server(state, leader);
   if (!whom)
     return wait();
-  if constexpr (std::is_same_v<Question, remote_request>)
-    state.forwarded[job->what.ticket] = whom;
+  auto sent = job->what;
+  if constexpr (std::is_same_v<Question, remote_request>) {
+    // An agent's request returns to the actor where its ticket is in use.
+    if (leader == state.self && sent.ticket != 0)
+      ++sent.ticket;
+    state.forwarded[job->what.ticket] = {whom, sent.ticket};
+  }
   auto on_lost = [=](bool was_sent) {
     // Whoever has it still would take the next try for a double.
     if constexpr (std::is_same_v<Question, remote_request>)
@@ -156,7 +164,7 @@ void send_on(leader_client_ptr self, Atom kind,
                 "request; it may or may not have been applied"));
   };
   auto serial = track_request(state, [=] { on_lost(true); });
-  request(self, whom, kind, job->what)
+  request(self, whom, kind, std::move(sent))
       .then(
           [=](const Reply& given) {
             if (!settle_request(self->state, serial))
@@ -219,7 +227,8 @@ void unwatch(leader_client_ptr self, std::uint64_t ticket) {
   auto found = forwarded.find(ticket);
   if (found == forwarded.end())
     return;
-  self->send(found->second, at::unwatch::value, ticket);
+  const auto& [receiver, sent_ticket] = found->second;
+  self->send(receiver, at::unwatch::value, sent_ticket);
   forwarded.erase(found);
 }
 

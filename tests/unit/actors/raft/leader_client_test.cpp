@@ -74,7 +74,9 @@ raft_peer_actor record_peer(actor_world& world, peer_log& into) {
 /// Everybody is reached at once, under any address.
 struct one_peer_carrier final : io::carrier {
   caf::actor there;
-  caf::actor reach(const std::string&, caf::atom_value, io::priority) override {
+  caf::actor reach(const std::string& address, caf::atom_value,
+                   io::priority) override {
+    CHECK(!address.empty());
     return there;
   }
   void offer(caf::atom_value, caf::actor) override {}
@@ -397,6 +399,31 @@ TEST_CASE_FIXTURE(gateway_fixture, "the leader executes whole requests, until "
   REQUIRE(reply->value);
   CHECK(reply->value->failure.code == errc::in_doubt);
   CHECK(asked.size() == 2);
+}
+
+TEST_CASE_FIXTURE(gateway_fixture, "a server that wins the election executes "
+                                   "the requests that it has held") {
+  std::vector<std::uint64_t> tickets;
+  carrier.there = caf::actor_cast<caf::actor>(
+      world.stand_in<rpc_server_actor>([&](caf::event_based_actor* self) {
+        return caf::message_handler{
+            [&, self](at::call, const remote_request& query) {
+              tickets.push_back(query.ticket);
+              return self->make_response_promise<remote_reply>();
+            },
+            [&](at::unwatch, std::uint64_t ticket) {
+              tickets.push_back(ticket);
+            }};
+      }));
+  auto reply = world.ask<remote_reply>(
+      gate, at::call::value,
+      remote_request{7, "a", "GET", "/v1/kv/k?index=1", {}, {}});
+  world.tell(gate, at::update::value,
+             server_list{{{.id = "a", .address = "10.0.0.1:8300"}}});
+  lead("a");
+  world.pass(leader_retry);
+  world.tell(gate, at::unwatch::value, std::uint64_t{7});
+  CHECK(tickets == std::vector<std::uint64_t>{8, 8});
 }
 
 TEST_CASE_FIXTURE(gateway_fixture, "a follower that has relayed the leader's "
