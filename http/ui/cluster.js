@@ -109,7 +109,8 @@ async function poll_until_healthy(view, signal) {
 function open(view) {
   list_backups(view);
   view.refreshes ||= 0;
-  const refresh_servers = follow_servers(view);
+  // A server whose node the token may not read wakes no blocking query.
+  const refresh_servers = follow_servers(view, () => refresh(view, view.signal).catch(() => {}));
   view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
   const members = { filter: 'CheckID == serfHealth and ServiceID == ""' };
   view.follow('/v1/health/state/critical', members, async (checks, index, signal) => {

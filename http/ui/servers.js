@@ -45,13 +45,18 @@ function merge_servers({ peers = [], members = [], reports = [] }) {
   return servers.sort(by(server => server.name || server.address));
 }
 
+const addresses = peers => peers.map(peer => peer.Address).sort().join();
+
 // Each source may hang or fail on its own. Returns a function that reads them again at once.
-export function follow_servers(view) {
+export function follow_servers(view, on_new_peers) {
   const lists = {};
   const polls = Object.entries({ peers: read_peers, members: read_members, reports: read_reports })
     .map(([name, read]) => poll(view, POLL_MS, async () => {
       await place.learnt;
+      const before = lists[name];
       lists[name] = await read(view.signal).catch(() => null) || [];
+      if (name === 'peers' && before && addresses(before) !== addresses(lists.peers))
+        on_new_peers?.();
       if (lists.peers) view.servers = merge_servers(lists);
     }));
   return () => polls.forEach(refresh => refresh());

@@ -136,4 +136,25 @@ def cluster_page(binary):
     tab.until_text("Invalid token", ".account")
 
 
+@test("the cluster page shows a new server whose node the token may not read")
+def hidden_server(binary, home):
+    root = {"X-Consul-Token": "root"}
+    config = {"acl": {"enabled": True, "default_policy": "deny", "tokens": {
+        "initial_management": "root", "agent": "root"}}}
+    first = Node(binary, "-server", "-bootstrap", "-ui", "-node=first",
+                 config=config, data_dir=home / "first").start()
+    until("the policy", lambda: first.http("PUT", "/v1/acl/policy", {
+        "Name": "p", "Rules": 'operator = "read"'}, root).status == 200)
+    secret = first.put("/v1/acl/token", {"Policies": [{"Name": "p"}]},
+                       headers=root).json()["SecretID"]
+    until("a healthy cluster", lambda: first.http(
+        "GET", "/v1/operator/autopilot/health", headers=root).status == 200)
+    tab = see_with(secret, first, "dc1/cluster", f"{first.address}:8300")
+    second = Node(binary, "-server", f"-retry-join={first.address}",
+                  "-node=second", config=config,
+                  data_dir=home / "second").start()
+    tab.until_text(f"{second.address}:8300")
+    tab.complaints()  # most of the page is denied
+
+
 main()
