@@ -148,7 +148,7 @@ void saved_answers::put(const saved_request& request, const remote_reply& reply,
     erase(key_of(digest, request, true));
   const auto& key = key_of(digest, request, is_sample);
   if (!is_answer) {
-    if ((reply.status == 403 && !origin.grant) ||
+    if ((reply.status == 403 && (!origin.grant || !request.resolves_token)) ||
         is_query_not_found(reply.body))
       erase(key);
     return;

@@ -91,6 +91,11 @@ TEST_CASE_FIXTURE(host, "a token loses its answers with its permissions") {
   SUBCASE("it is deleted") {
     answers->note_grant(token, {}, now);
   }
+  SUBCASE("it is deleted between a read and its response") {
+    grant = token_grant();
+    put(web, "instances", 2);
+    put(web, "ACL not found", 3, 403);
+  }
   SUBCASE("it expires") {
     now += 1h;
   }
