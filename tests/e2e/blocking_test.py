@@ -63,10 +63,6 @@ def chain(binary):
         server.put("/v1/config", {"Kind": "service-resolver", "Name": name,
                                   "ConnectTimeout": timeout})
 
-    def is_waiting():
-        return any(gauge["Name"].endswith("queries_blocking") and gauge["Value"]
-                   for gauge in server.get("/v1/agent/metrics")["Gauges"])
-
     server = Node(binary).start()
     path = "/v1/discovery-chain/web"
     server.get("/v1/agent/connect/ca/leaf/web")  # the chain names the CA
@@ -74,7 +70,7 @@ def chain(binary):
     with concurrent.futures.ThreadPoolExecutor() as pool:
         watcher = pool.submit(server.http, "GET",
                               f"{path}?index={index_of(server, path)}")
-        until("the query waits", is_waiting)
+        until("the query waits", lambda: count_waiting(server))
         for name in "api", "db", "web":
             resolve(name, "77s")
         check("1m17s" in watcher.result().text, "the wait ended too early")
