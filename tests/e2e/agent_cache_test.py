@@ -25,12 +25,17 @@ from node import (
     test,
     until,
 )
+from views import (
+    APP,
+    ROOT,
+    RULES,
+    WEB,
+    register,
+    settings,
+    start_client,
+    waiting_at,
+)
 
-ROOT = {"X-Consul-Token": "root"}
-APP = "22222222-2222-4333-8444-555555555555"
-RULES = ('service_prefix "" { policy = "write" } '
-         'node_prefix "" { policy = "read" }')
-WEB = "/v1/health/service/web?cached"
 CACHED = (
     WEB, "/v1/health/connect/web?cached", "/v1/health/ingress/web?cached",
     "/v1/catalog/services?cached", "/v1/catalog/service/web?cached",
@@ -43,33 +48,6 @@ NAMES = (("web.service.consul", "A"), ("v1.web.service.consul", "SRV"),
          ("any-web.query.consul", "A"), ("1.0.9.127.in-addr.arpa", "PTR"),
          ("absent.service.consul", "A"))
 SERVFAIL, NXDOMAIN = 2, 3
-
-
-def settings(**acl):
-    return {"connect": {"enabled": True}, "dns_config": {"use_cache": True},
-            "performance": {"rpc_hold_timeout": "1s"},
-            "limits": {"http_max_conns_per_client": 0},
-            "acl": {"enabled": True, "default_policy": "deny", **acl,
-                    "tokens": {"initial_management": "root", "agent": "root",
-                               "dns": APP}}}
-
-
-def start_client(binary, directory, server, config):
-    client = Node(binary, f"-node={directory.name}", config=config,
-                  data_dir=directory)
-    client.flags.append(f"-retry-join={server.address}")
-    client.environment["PRAETOR_LOOPS"] = "2"
-    return client.start()
-
-
-def register(server, number, status="passing"):
-    until("the instance is registered", lambda: server.http(
-        "PUT", "/v1/catalog/register", {
-            "Node": f"n{number}", "Address": f"127.9.0.{number}",
-            "NodeMeta": {"rack": "r1"},
-            "Service": {"Service": "web", "Port": 80, "Tags": [f"v{number}"]},
-            "Check": {"Name": "up", "ServiceID": "web", "Status": status}},
-        ROOT).status == 200)
 
 
 def populate(server):
@@ -215,11 +193,6 @@ def permissions(binary, home):
     until("HTTP is denied", lambda: read(client).status == 403)
     until("DNS is denied",
           lambda: client.dns("web.service.consul").code == NXDOMAIN)
-
-
-def waiting_at(server):
-    reports = server.get("/v1/operator/watchers?service=web", headers=ROOT)
-    return sum(watcher["Waiting"] for watcher in reports[0]["Report"])
 
 
 @test("identical blocking queries of a host are one query at the server")

@@ -1,8 +1,9 @@
 // Any bytes as the content of the file with the saved answers, as a server's
-// status or grant, and as a saved DNS response.
+// status, grant or other token, and as a saved DNS response.
 
 #include "actors/serving/outage/saved_answers.hpp"
 #include "actors/serving/outage/status_probe.hpp"
+#include "actors/serving/views/other_tokens.hpp"
 #include "dns/recursion.hpp"
 #include "dns/replay.hpp"
 
@@ -18,8 +19,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   }
   auto reply = to_reply({});
   reply.body = input;
-  reply.headers = {{std::string(grant_header), input}};
+  reply.headers = {{std::string(grant_header), input},
+                   {std::string(other_token_header), input}};
   (void)read_server_status(reply);
+  (void)other_tokens_in(reply.headers);
+  (void)token_reports_in(reply);
   (void)take_grant(reply);
   (void)saved_request_of({.method = "GET", .target = "/v1/kv/?" + input},
                          "dc1");

@@ -1,15 +1,20 @@
 // Client agents serve blocking and cached reads from their views while servers
 // suffer all kinds of faults. Each consistency mode must keep its promise, and
-// each view must equal a server's result at its index.
+// each view must equal a server's result at its index. Tokens that share a
+// subscription must get no change that follows their deletion.
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/encode_read.hpp"
 #include "actors/serving/views/agent_cache.hpp"
+#include "actors/serving/views/other_tokens.hpp"
+#include "actors/serving/views/record_reads.hpp"
 #include "actors/sim/faults/faults.hpp"
 #include "http/records/render_records.hpp"
 
 #include <caf/event_based_actor.hpp>
+#include <deque>
 #include <doctest/doctest.h>
+#include <span>
 #include <spdlog/spdlog.h>
 
 namespace agent_views_test {
@@ -24,6 +29,9 @@ struct watcher {
   std::string consistency;
   modify_index seen = 1;
   int starts = 0;
+  std::string token = {};
+  modify_index highest = 0;    // also across restarts
+  modify_index deleted_at = 0; // the token is gone from this index on
 };
 
 sim::world_options options_for(std::uint64_t seed) {
@@ -37,30 +45,41 @@ sim::world_options options_for(std::uint64_t seed) {
 }
 
 struct scenario {
+  std::deque<access_control> controls; // they outlive the servers
   sim::world cluster;
   prng chance;
   std::shared_ptr<agent_cache> views;
+  caf::actor batcher;
   std::vector<watcher> watchers;
   bool is_writing = true;
   modify_index acknowledged = 0;
   bool lists_keys;
+  std::size_t merged_patches = 0;
   std::map<modify_index, state_ptr> states; // by the index of the result
   std::set<modify_index> compared;
 
-  explicit scenario(std::uint64_t seed)
+  explicit scenario(std::uint64_t seed, bool has_acls = false)
       : cluster(options_for(seed)), chance(seed), lists_keys(seed % 2 == 0) {
     cluster.on_event = [this] { note_states(); };
-    cluster.member_rules().on_start = [this](std::size_t number,
-                                             serving_parts& with, const auto&) {
-      if (number >= cluster.size())
-        views = std::make_shared<agent_cache>(cluster.net().system(), nullptr,
-                                              with, view_settings(), 1);
+    cluster.member_rules().on_start = [this, has_acls](std::size_t number,
+                                                       serving_parts& with,
+                                                       const auto& state) {
+      if (number < cluster.size() && has_acls)
+        enable_acls(with, state);
+      if (number < cluster.size())
+        return;
+      auto parts = with;
+      if (has_acls)
+        parts.cluster = batching(with.cluster);
+      views = std::make_shared<agent_cache>(cluster.net().system(), nullptr,
+                                            parts, view_settings(), 1);
     };
     cluster.member_rules().on_stop = [this](std::size_t number) {
       if (number < cluster.size())
         return;
       caf::anon_send_exit(std::exchange(views, nullptr)->actor(),
                           caf::exit_reason::kill);
+      caf::anon_send_exit(batcher, caf::exit_reason::kill);
       for (auto& client : watchers) { // the host's applications restart too
         client.seen = 1;
         client.starts += 1;
@@ -75,8 +94,71 @@ struct scenario {
   }
   ~scenario() {
     cluster.member_rules().on_stop = [](std::size_t) {};
+    caf::anon_send_exit(batcher, caf::exit_reason::kill);
     if (views)
       caf::anon_send_exit(views->actor(), caf::exit_reason::kill);
+  }
+
+  void enable_acls(serving_parts& with,
+                   const std::shared_ptr<shared_state>& state) {
+    with.access = &controls.emplace_back(
+        access_rules(), std::make_shared<token_store>(own_tokens()), with.time);
+    auto context = std::make_shared<http::node_context>(*with.node_context);
+    context->acl = true;
+    with.node_context = std::move(context);
+    // The server's actors already have the address of this cache.
+    std::destroy_at(with.readers);
+    std::construct_at(with.readers, state, with.access);
+    with.readers->use_records(
+        std::make_shared<record_reader>(*with.time, record_bytes_limit(0)));
+  }
+
+  /// Repeats the change until it is applied, and then sets `index`.
+  void change_acls(const model::acl_change& change, modify_index& index) {
+    sim::asked command;
+    command.is = sim::asked::write;
+    command.command = change;
+    auto on_outcome = [=, this, &index](const sim::told& told) {
+      if (told.is == sim::told::done && told.outcome.index > 0)
+        index = told.outcome.index;
+      else
+        cluster.time.after(100ms,
+                           [=, this, &index] { change_acls(change, index); });
+    };
+    cluster.users().ask(chance.below(cluster.size()), command, 1s, on_outcome);
+  }
+
+  // The simulated network delivers replies one by one, and a socket in batches.
+  cluster_client_actor batching(const cluster_client_actor& servers) {
+    using reply_batch =
+        std::vector<std::pair<caf::response_promise, remote_reply>>;
+    auto relay = [this, servers, batch = std::make_shared<reply_batch>()](
+                     caf::event_based_actor* self) -> caf::behavior {
+      return {[=, this](at::call, const remote_request& fetch) {
+                auto promise = self->make_response_promise();
+                auto hold = [=, this](const remote_reply& reply) {
+                  if (reply.status == 200 && !token_reports_in(reply).empty())
+                    ++merged_patches;
+                  batch->emplace_back(promise, reply);
+                  cluster.time.after(5ms, [address = self->address()] {
+                    if (auto alive = caf::actor_cast<caf::actor>(address))
+                      caf::anon_send(alive, at::flush::value);
+                  });
+                };
+                request(self, servers, at::call::value, fetch)
+                    .then(hold, [](caf::error&) {});
+                return promise;
+              },
+              [=](at::unwatch, std::uint64_t ticket) {
+                self->send(servers, at::unwatch::value, ticket);
+              },
+              [=](at::flush) {
+                for (auto& [promise, reply] : std::exchange(*batch, {}))
+                  promise.deliver(std::move(reply));
+              }};
+    };
+    batcher = cluster.net().system().spawn(relay);
+    return caf::actor_cast<cluster_client_actor>(batcher);
   }
 
   span pause(span longest) { return span(chance.below(longest.count())); }
@@ -147,6 +229,7 @@ struct scenario {
       compared.insert(index);
     }
     client.seen = index;
+    client.highest = std::max(client.highest, index);
   }
 
   void watch_soon(watcher& client) {
@@ -171,7 +254,7 @@ struct scenario {
     is_writing = false;
     auto all_are_current = [&] {
       return std::ranges::all_of(watchers, [&](const watcher& client) {
-        return client.seen >= acknowledged;
+        return client.seen >= acknowledged || client.deleted_at > 0;
       });
     };
     CHECK(cluster.run_until(all_are_current, 60s));
@@ -179,13 +262,15 @@ struct scenario {
   }
 
   void watch(watcher& client) {
-    view_query query{.key = client.consistency,
+    view_query query{.key = client.consistency + client.token,
                      .mode = client.mode,
                      .index = client.seen,
                      .wait = 2s,
                      .wait_text = "2s"};
     query.request.ticket = chance.next();
     query.request.method = "GET";
+    if (!client.token.empty())
+      query.request.headers.push_back({"X-Consul-Token", client.token});
     query.request.target =
         (lists_keys ? "/v1/kv/view?recurse&" : "/v1/health/service/view?") +
         client.consistency + "&";
@@ -204,11 +289,16 @@ struct scenario {
   }
 };
 
-TEST_CASE("views keep the promises of the consistency modes under faults") {
+sim::profile all_faults() {
   using enum sim::fault_kind;
   sim::profile faults{"views", "", true, {}, true};
   for (int kind = 0; kind <= static_cast<int>(slow_apply); ++kind)
     faults.kinds.push_back(static_cast<sim::fault_kind>(kind));
+  return faults;
+}
+
+TEST_CASE("views keep the promises of the consistency modes under faults") {
+  const auto faults = all_faults();
   std::size_t versions = 0;
   constexpr std::uint64_t seeds = 12;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -223,6 +313,49 @@ TEST_CASE("views keep the promises of the consistency modes under faults") {
     versions += run.compared.size();
   }
   CHECK(versions > 10 * seeds);
+}
+
+TEST_CASE("a deleted token gets no later change from a merged subscription") {
+  const auto faults = all_faults();
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    CAPTURE(seed);
+    scenario run(seed, true);
+    run.watchers.clear();
+    auto accessor_of = [](const watcher& client) {
+      return 'a' + client.token.substr(1);
+    };
+    for (char digit = '0'; digit <= '9'; ++digit)
+      run.watchers.push_back(
+          {.mode = view_mode::subscribed,
+           .consistency = "cached",
+           .token =
+               std::string("11111111-2222-4333-8444-55555555555") + digit});
+    run.start();
+    for (const auto& client : run.watchers) {
+      modify_index created_at = 0;
+      run.change_acls(
+          {model::acl_token_put{{accessor_of(client), client.token}}},
+          created_at);
+      REQUIRE(run.cluster.run_until([&] { return created_at > 0; }, 10s));
+    }
+    REQUIRE(
+        run.cluster.run_until([&] { return run.merged_patches > 10; }, 30s));
+    auto deleted = std::span(run.watchers).subspan(3);
+    for (auto& client : deleted)
+      run.cluster.time.after(run.pause(8s), [&] {
+        run.change_acls({model::acl_remove{.id = accessor_of(client)}},
+                        client.deleted_at);
+      });
+    sim::storm storm(run.cluster, faults, nullptr, seed);
+    storm.rage(8s);
+    storm.end();
+    run.converge();
+    for (const auto& client : deleted) {
+      REQUIRE(
+          run.cluster.run_until([&] { return client.deleted_at > 0; }, 30s));
+      CHECK(client.highest < client.deleted_at);
+    }
+  }
 }
 
 TEST_CASE("saved answers survive the servers, and a crash during their write") {

@@ -116,6 +116,10 @@ bool admit_call(rpc_server_state& server, const open_request& call,
   opened.usage.count(
       with, request, routed,
       !must_forward_to_leader(routed.placement.node, with.readers->source()));
+  constexpr std::size_t other_token_bytes = 512; // in `view_publisher`
+  opened.request_bytes +=
+      other_token_bytes * std::ranges::count(origin.headers, other_token_header,
+                                             &http::header::name);
   // Only HTTP sessions set these. An agent's own requests, such as those for
   // alias checks and for resolving tokens, are never throttled.
   const bool is_from_client = opened.takes_parts || !opened.by.address.empty();

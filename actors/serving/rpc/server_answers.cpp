@@ -3,6 +3,7 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/views/other_tokens.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "dns/recursion.hpp"
 
@@ -18,6 +19,43 @@ bool is_difference(const remote_reply& reply) {
   return reply.content_type == view_protocol::patch_type ||
          !header_of(reply, view_protocol::delta_header).empty();
 }
+
+using token_grants = std::vector<std::pair<std::string, token_grant>>;
+
+token_grants grants_of_other_tokens(const remote_request& request,
+                                    const remote_reply& reply) {
+  token_grants grants;
+  const auto reports = token_reports_in(reply);
+  if (reports.empty())
+    return grants;
+  auto tokens = other_tokens_in(request.headers);
+  for (std::size_t i = 0; i < std::min(tokens.size(), reports.size()); ++i)
+    if (const auto& rights = reports[i].rights)
+      grants.emplace_back(std::move(tokens[i].secret),
+                          token_grant{*rights, reports[i].lifetime});
+  return grants;
+}
+
+// The first view that can apply a difference saves the result for all tokens.
+struct late_answer {
+  std::shared_ptr<saved_answers> answers; // null once it is saved
+  saved_request request;
+  answer_origin origin;
+  token_grants others;
+
+  void save(const remote_reply& whole) {
+    const auto store = std::exchange(answers, nullptr);
+    if (!store)
+      return;
+    store->put_late(request, whole, origin);
+    for (auto& [token, grant] : others) {
+      request.client = client_of(token, {});
+      request.token = std::move(token);
+      origin.grant = grant;
+      store->put_late(request, whole, origin);
+    }
+  }
+};
 
 } // namespace
 
@@ -50,6 +88,11 @@ void remember_reply(server_client_ptr self, const remote_request& request,
       state_index > 0)
     check_servers(self);
   save_soon(self);
+  auto others = grants_of_other_tokens(request, reply);
+  // Other tokens get only a patch, which means that their grants are unchanged.
+  if (reply.content_type != view_protocol::patch_type)
+    for (const auto& [token, grant] : std::exchange(others, {}))
+      state.saved->note_grant(token, grant, origin.received_at);
   if (saved && !is_difference(reply)) {
     state.saved->put(*saved, reply, origin);
     return;
@@ -59,10 +102,10 @@ void remember_reply(server_client_ptr self, const remote_request& request,
         std::string(forwarded_header(request, "X-Consul-Token")), *origin.grant,
         origin.received_at);
   if (saved)
-    reply.save_result = [answers = state.saved, key = *saved,
-                         origin](const remote_reply& whole) {
-      answers->put_late(key, whole, origin);
-    };
+    reply.save_result =
+        std::bind_front(&late_answer::save,
+                        std::make_shared<late_answer>(late_answer{
+                            state.saved, *saved, origin, std::move(others)}));
 }
 
 void remember_packet(server_client_ptr self, const saved_request& saved,

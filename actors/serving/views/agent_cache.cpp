@@ -1,6 +1,7 @@
 #include "actors/serving/views/agent_cache.hpp"
 
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/views/subscription_merger.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/replies.hpp"
 
@@ -29,6 +30,7 @@ struct agent_cache_state {
   datacenters_actor datacenters;
   std::shared_ptr<metrics_registry> metrics;
   std::unordered_map<std::uint64_t, client> clients; // by ticket
+  subscription_merger subscriptions;
   timer_id timer;
   instant timer_due = instant::max();
   std::pair<std::size_t, std::size_t> reported; // views and bytes
@@ -48,6 +50,25 @@ http::api_response view_update(const view_result& update) {
           .records = update.content->response()->records};
 }
 
+void start_view_fetch(agent_cache_ptr self, view_output::fetch fetch) {
+  auto& subscriptions = self->state.subscriptions;
+  if (fetch.merge_key.empty())
+    return send_view_fetch(self, std::move(fetch));
+  // This message arrives after the other views' replies to the same change.
+  if (!subscriptions.has_unsent())
+    self->send(self, at::flush::value);
+  subscriptions.add(std::move(fetch));
+}
+
+void cancel_view_fetch(agent_cache_ptr self, std::uint64_t ticket) {
+  auto& state = self->state;
+  auto unused = state.subscriptions.cancel(ticket);
+  if (unused && state.datacenters)
+    self->send(state.datacenters, at::unwatch::value, *unused);
+  else if (unused)
+    self->send(state.cluster, at::unwatch::value, *unused);
+}
+
 // Applies `input` to the table under its lock, then executes the output.
 void update_views(agent_cache_ptr self,
                   const std::function<void(view_table&, instant)>& input) {
@@ -61,13 +82,9 @@ void update_views(agent_cache_ptr self,
   std::pair usage{table.size(), table.bytes()};
   lock.unlock();
   for (auto& fetch : output.fetches)
-    send_view_fetch(self, std::move(fetch));
-  for (auto ticket : output.canceled) {
-    if (state.datacenters)
-      self->send(state.datacenters, at::unwatch::value, ticket);
-    else
-      self->send(state.cluster, at::unwatch::value, ticket);
-  }
+    start_view_fetch(self, std::move(fetch));
+  for (auto ticket : output.canceled)
+    cancel_view_fetch(self, ticket);
   for (const auto& [listener, update] : output.updates)
     (*listener)(view_update(update));
   for (auto& [ticket, response] : output.results)
@@ -93,7 +110,9 @@ void send_view_fetch(agent_cache_ptr self, view_output::fetch fetch) {
         !self->state.datacenters)
       self->state.metrics->count("client.rpc.failed", self->state.time->now());
     update_views(self, [&](view_table& table, instant now) {
-      table.on_reply(key, ticket, reply, now);
+      self->state.subscriptions.split(
+          key, ticket, reply,
+          [&](const auto&... part) { table.on_reply(part..., now); });
     });
   };
   auto on_error = [self, on_reply](caf::error& cause) {
@@ -156,6 +175,10 @@ agent_cache_actor::behavior_type run_agent_cache(agent_cache_ptr self) {
       [=](at::tick) {
         self->state.timer_due = instant::max();
         update_views(self, &view_table::advance);
+      },
+      [=](at::flush) {
+        for (auto& fetch : self->state.subscriptions.take())
+          send_view_fetch(self, std::move(fetch));
       },
   };
 }

@@ -16,7 +16,9 @@ using agent_cache_actor = caf::typed_actor<
     /// Responds when the view has a result for the query.
     caf::replies_to<at::read, view_query>::with<view_result>,
     /// The client no longer waits for the query with this ticket.
-    caf::reacts_to<at::unwatch, std::uint64_t>, caf::reacts_to<at::tick>>;
+    caf::reacts_to<at::unwatch, std::uint64_t>, caf::reacts_to<at::tick>,
+    /// Sends the queued subscriptions.
+    caf::reacts_to<at::flush>>;
 
 struct locked_views;
 

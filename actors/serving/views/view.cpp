@@ -3,6 +3,7 @@
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/replies.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/append.hpp"
 #include "protocol/base/errors.hpp"
 
 #include <algorithm>
@@ -220,8 +221,16 @@ void agent_view::start_fetch(modify_index index, span wait,
   fetch_ = {request.ticket, index, now, now + wait};
   for (auto& [ticket, waiting] : clients_)
     waiting.is_covered = true;
-  context_.output.fetches.push_back(
-      {query_.key, query_.datacenter, std::move(request)});
+  // Saved answers need the grants of this datacenter for each token, and
+  // servers list their watchers by address.
+  std::string merge_key;
+  if (is_cached() && index > 0 && records() && !snapshot_.scope.empty() &&
+      query_.datacenter.empty())
+    append_all(merge_key, request.target, " ", snapshot_.scope, " ",
+               forwarded_header(request, view_protocol::records_header), " ",
+               forwarded_header(request, client_header));
+  context_.output.fetches.push_back({query_.key, query_.datacenter,
+                                     std::move(request), std::move(merge_key)});
 }
 
 void agent_view::end_fetch(instant now) {

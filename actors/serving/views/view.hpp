@@ -56,6 +56,8 @@ struct view_output {
     std::string key;
     std::string datacenter;
     remote_request request;
+    /// Equal for subscriptions that one request can serve; otherwise empty.
+    std::string merge_key = {};
   };
 
   std::vector<fetch> fetches;

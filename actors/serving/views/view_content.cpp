@@ -168,6 +168,7 @@ std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
   }
   snapshot.version = header_of(reply, view_protocol::version_header);
   snapshot.stamp = header_of(reply, view_protocol::stamp_header);
+  snapshot.scope = header_of(reply, view_protocol::scope_header);
   if (auto expiry =
           parse_duration(header_of(reply, view_protocol::expiry_header)))
     snapshot.valid_until =

@@ -48,6 +48,7 @@ struct view_snapshot {
   modify_index index = 0; // 0: the response has none, so it cannot block
   std::string version;    // empty: the server cannot send a delta against it
   std::string stamp;      // empty from a server of an earlier release
+  std::string scope;      // empty: the token needs its own subscription
   instant valid_until = instant::max(); // when the ACL token expires
   /// The patches in a row that were for another version of the records.
   int misfits = 0;

@@ -35,6 +35,11 @@ inline constexpr int reset_status = 205;
 /// In a response: the time until the ACL token expires, if it does.
 inline constexpr const char* expiry_header = "X-Praetor-View-Expiry";
 
+/// With a patch: a hash of the part of the token's rules that affects the
+/// result. Tokens with the same one can share a subscription; see
+/// other_tokens.hpp.
+inline constexpr const char* scope_header = "X-Praetor-View-Scope";
+
 /// In a view's response to the agent's proxies: a hash of the stamp's rights.
 inline constexpr const char* rights_header = "X-Praetor-View-Rights";
 

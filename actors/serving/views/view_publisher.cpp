@@ -1,98 +1,23 @@
 #include "actors/serving/views/view_publisher.hpp"
 
-#include "actors/serving/execution.hpp"
+#include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/serving/views/view_query.hpp"
+#include "actors/serving/views/view_stamp.hpp"
 #include "http/options.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/byte_delta.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/views/record_patch.hpp"
+
+#include <span>
 
 namespace praetor::actors {
 namespace {
 
-// An ordinary election is over sooner, and resets no subscription.
-constexpr span leaderless_grace = std::chrono::seconds(2);
-
 // The delta of a shorter body is computed on the loop.
 constexpr std::size_t quick_delta_bytes_max = 256U << 10;
-
-model::acl_token_ptr stored_token(const storage::acl_table& acl,
-                                  std::string_view secret) {
-  return acl.token_of_secret(secret.empty() ? model::anonymous_secret : secret);
-}
-
-// Changes with the token, its roles and its policies. Resolving the rules would
-// be too slow to repeat for every subscription after every ACL write.
-std::string rights_stamp(const serving_parts& with, const std::string& secret) {
-  if (!with.access)
-    return std::string(view_protocol::no_acls);
-  auto newest = with.readers->newest();
-  auto& acl = newest->acl;
-  auto versions = std::to_string(newest->restored);
-  auto add = [&](const auto& record) {
-    versions += ' ' + std::to_string(record ? record->modified : 0);
-  };
-  auto add_with_policies = [&](const auto& holder) {
-    add(holder);
-    if (holder)
-      for (auto& id : holder->grants.policies)
-        add(acl.policy(id));
-  };
-  if (!with.access->is_known_here(secret)) {
-    versions += ' ' + std::to_string(with.access->told_rules_hash(secret));
-  } else if (auto token = stored_token(acl, secret)) {
-    add_with_policies(token);
-    for (auto& id : token->roles)
-      add_with_policies(acl.role(id));
-  }
-  return std::to_string(std::hash<std::string>()(versions));
-}
-
-std::string_view replica_condition(const serving_parts& with) {
-  if (replica_age(with) > leaderless_grace)
-    return view_protocol::leaderless;
-  return with.readers->source().is_lagging_follower() ? "lagging" : "";
-}
-
-// The primary datacenter does not announce changes of its tokens, so their
-// subscriptions start over once per `token_ttl`.
-std::string token_ttl_period(const serving_parts& with) {
-  auto ttl = std::max<span>(with.access->rules().ttl, std::chrono::seconds(1));
-  return std::to_string(with.time->now().time_since_epoch() / ttl);
-}
-
-std::string view_stamp(const serving_parts& with, const std::string& token) {
-  auto stamp = rights_stamp(with, token) + '/';
-  if (with.access && !with.access->is_known_here(token))
-    stamp += token_ttl_period(with);
-  return stamp.append(replica_condition(with));
-}
-
-// While this stays the same, a stamp changes only with its own token.
-std::string stamp_inputs(const serving_parts& with) {
-  std::string inputs(replica_condition(with));
-  if (!with.access)
-    return inputs;
-  auto newest = with.readers->newest();
-  inputs += std::to_string(with.access->version_without_tokens(*newest)) + ' ';
-  return with.access->rules().asks_others ? inputs + token_ttl_period(with)
-                                          : inputs;
-}
-
-std::optional<span> time_to_expiry(const serving_parts& with,
-                                   const std::string& secret) {
-  if (!with.access)
-    return std::nullopt;
-  if (!with.access->is_known_here(secret))
-    return with.access->lifetime_of(secret);
-  auto newest = with.readers->newest();
-  auto token = stored_token(newest->acl, secret);
-  if (!token || token->expires == 0)
-    return std::nullopt;
-  return span(token->expires - wall_now());
-}
 
 } // namespace
 
@@ -105,27 +30,61 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
   auto base = http::parse_uint(*version);
   auto token = http::token_of(request);
   auto& added = fetches_[call.number];
-  added = {token, base ? *base : 0, view_stamp(with_, token),
+  const auto* stamp = request.find_header(view_protocol::stamp_header);
+  added = {{{token, stamp ? *stamp : view_stamp(with_, token)}},
+           base ? *base : 0,
            call.client(with_.access && verifies_token(request) ? token : "")};
   bodies_.retain(added.base, token, with_.time->now());
-  if (auto* read = std::get_if<http::read_action>(&action))
+  auto* read = std::get_if<http::read_action>(&action);
+  if (read)
     if (auto held = patch_base_of(request, read->options.index > 0)) {
       added.records = *std::move(held);
       prefer_records(*read);
+      if (read->takes_records)
+        added.scope = shareable_scope(with_, read->query, token);
     }
-  auto* stamp = request.find_header(view_protocol::stamp_header);
-  if (!stamp)
-    return nullptr;
-  if (*stamp != added.stamp)
+  return stamp ? subscribe(call.number, added, request, read) : nullptr;
+}
+
+bool view_publisher::revalidate(fetch& pending) const {
+  bool is_current = pending.tokens.size() == 1 || pending.scope;
+  for (auto& [secret, stamp] : pending.tokens) {
+    auto previous = std::exchange(stamp, view_stamp(with_, secret));
+    // A token that expires loses its scope before its stamp changes.
+    is_current = is_current && stamp == previous &&
+                 (!pending.query || shareable_scope(with_, *pending.query,
+                                                    secret) == pending.scope);
+  }
+  return is_current;
+}
+
+http::rendered_ptr view_publisher::subscribe(std::uint64_t call, fetch& added,
+                                             const http::request& request,
+                                             const http::read_action* read) {
+  auto others = other_tokens_in(request.headers);
+  if (others.size() > other_tokens_max)
+    return http::error_reply(400, "a subscription exceeds the limit of " +
+                                      std::to_string(other_tokens_max + 1) +
+                                      " tokens");
+  if (auto& stamp = added.tokens.front().stamp;
+      !others.empty() && stamp.ends_with(other_tokens_mark))
+    stamp.pop_back();
+  if (!others.empty() && read)
+    added.query = std::make_unique<const model::read_query>(read->query);
+  std::ranges::move(others, std::back_inserter(added.tokens));
+  if (!revalidate(added))
     return http::empty_reply(view_protocol::reset_status);
   added.subscription = subscriptions_.acquire(added.client);
   if (!added.subscription)
     return http::error_reply(429, "too many subscriptions: the limit of " +
                                       std::to_string(subscriptions_max) +
                                       " is reached");
-  subscribers_[token].insert(call.number);
-  // The server's condition or the token may change back before the next check.
-  unchecked_.insert(token);
+  for (const auto& token : added.tokens) {
+    subscribers_[token.secret].insert(call);
+    // The server's condition or the token may change back before the next
+    // check.
+    unchecked_.insert(token.secret);
+  }
   return nullptr;
 }
 
@@ -136,17 +95,18 @@ bool view_publisher::defer(const open_request& call,
     PRAETOR_ASSERT(source);
     auto& pending = fetches_.at(call.number);
     pending.was_deferred = true;
-    // Proxies take a patch as proof that the permissions are unchanged.
-    if (auto stamp = pending.subscription ? view_stamp(with_, pending.token)
-                                          : pending.stamp;
-        std::exchange(pending.stamp, stamp) != stamp) {
-      call.answer(http::empty_reply(view_protocol::reset_status));
-      return true;
-    }
     send_patch(call, *with_.readers, std::exchange(pending.records, {}),
                *response, *source);
     return true;
   }
+  // Proxies take a patch as proof that the permissions are unchanged, and they
+  // may have changed while a worker made it.
+  if (response->content_type == view_protocol::patch_type)
+    if (auto& pending = fetches_.at(call.number);
+        pending.subscription && !revalidate(pending)) {
+      call.answer(http::empty_reply(view_protocol::reset_status));
+      return true;
+    }
   auto body = response->body;
   if (response->status != 200 || !body || body->size() <= quick_delta_bytes_max)
     return false;
@@ -155,7 +115,7 @@ bool view_publisher::defer(const open_request& call,
       std::exchange(found->second.was_deferred, true))
     return false;
   auto& waiting = found->second;
-  auto missing = bodies_.prepare(body, waiting.base, waiting.token,
+  auto missing = bodies_.prepare(body, waiting.base, waiting.token(),
                                  with_.time->now(), waiting.client);
   if (!missing)
     return false;
@@ -182,28 +142,52 @@ bool view_publisher::defer(const open_request& call,
   return true;
 }
 
+void view_publisher::unsubscribe(std::uint64_t call, const std::string& token) {
+  auto calls = subscribers_.find(token);
+  if (calls == subscribers_.end())
+    return;
+  calls->second.erase(call);
+  if (calls->second.empty()) {
+    subscribers_.erase(calls);
+    unchecked_.erase(token);
+  }
+}
+
+void view_publisher::report_tokens(const fetch& ended,
+                                   remote_reply& head) const {
+  const bool is_patch = head.content_type == view_protocol::patch_type;
+  auto& headers = head.headers;
+  headers.push_back({view_protocol::stamp_header, ended.tokens.front().stamp});
+  if (auto remaining = time_to_expiry(with_, ended.token()))
+    headers.push_back(
+        {view_protocol::expiry_header, format_duration(*remaining)});
+  if (is_patch && ended.scope)
+    headers.push_back({view_protocol::scope_header,
+                       std::to_string(storage::short_hash(*ended.scope))});
+  for (auto& [secret, stamp] : std::span(ended.tokens).subspan(1)) {
+    // Without a patch the view is reset, and must learn if its token has
+    // changed.
+    token_report report{is_patch ? stamp : view_stamp(with_, secret),
+                        time_to_expiry(with_, secret)};
+    if (auto grant = grant_for(with_, secret, head.status))
+      report.rights = grant->rights;
+    add_token_report(head, report);
+  }
+}
+
 void view_publisher::finish(std::uint64_t call, remote_reply& head,
                             sent_bodies::body_ptr& body) {
   auto entry = fetches_.extract(call);
   if (!entry)
     return;
   auto& ended = entry.mapped();
-  if (auto calls = subscribers_.find(ended.token);
-      calls != subscribers_.end()) {
-    calls->second.erase(call);
-    if (calls->second.empty()) {
-      subscribers_.erase(calls);
-      unchecked_.erase(ended.token);
-    }
-  }
+  for (const auto& token : ended.tokens)
+    unsubscribe(call, token.secret);
+  report_tokens(ended, head);
   auto& headers = head.headers;
-  headers.push_back({view_protocol::stamp_header, std::move(ended.stamp)});
-  if (auto remaining = time_to_expiry(with_, ended.token))
-    headers.push_back(
-        {view_protocol::expiry_header, format_duration(*remaining)});
   if (head.status != 200 || head.content_type == view_protocol::patch_type)
     return;
-  auto encoded = bodies_.encode(body, ended.base, ended.token,
+  auto encoded = bodies_.encode(body, ended.base, ended.token(),
                                 with_.time->now(), ended.client);
   if (encoded.version != 0)
     headers.push_back(
@@ -237,7 +221,7 @@ bool view_publisher::needs_checks() const {
          (records && records->lists().bytes() > 0);
 }
 
-std::vector<std::uint64_t> view_publisher::check() {
+std::set<std::uint64_t> view_publisher::check() {
   if (auto* records = with_.readers->records())
     records->lists().expire(with_.time->now());
   bodies_.trim(with_.time->now());
@@ -246,15 +230,17 @@ std::vector<std::uint64_t> view_publisher::check() {
   if (std::exchange(checked_, inputs) != inputs)
     for (auto& [token, calls] : subscribers_)
       unchecked_.insert(token);
-  std::vector<std::uint64_t> outdated;
+  std::set<std::uint64_t> outdated;
   for (auto& token : std::exchange(unchecked_, {})) {
     auto calls = subscribers_.find(token);
     if (calls == subscribers_.end())
       continue;
     auto stamp = view_stamp(with_, token);
     for (auto call : calls->second)
-      if (std::exchange(fetches_.at(call).stamp, stamp) != stamp)
-        outdated.push_back(call);
+      for (auto& subscriber : fetches_.at(call).tokens)
+        if (subscriber.secret == token &&
+            std::exchange(subscriber.stamp, stamp) != stamp)
+          outdated.insert(call);
   }
   return outdated;
 }

@@ -5,6 +5,7 @@
 
 #include "actors/serving/open_request.hpp"
 #include "actors/serving/serving.hpp"
+#include "actors/serving/views/other_tokens.hpp"
 #include "actors/serving/views/patch_sender.hpp"
 #include "actors/serving/views/sent_bodies.hpp"
 #include <set>
@@ -35,21 +36,35 @@ public:
   void finish(std::uint64_t call, remote_reply& head,
               sent_bodies::body_ptr& body);
   /// Drops expired bodies and lists, and returns the subscriptions to reset.
-  std::vector<std::uint64_t> check();
+  std::set<std::uint64_t> check();
   /// False while `check` has nothing to do.
   bool needs_checks() const;
 
 private:
   struct fetch {
-    std::string token;
+    /// The first is the request's own. The stamps are taken before the read, so
+    /// that no later change of the ACLs is missed.
+    std::vector<stamped_token> tokens;
     std::uint64_t base = 0;
-    /// Taken before the read, so that no later change of the ACLs is missed.
-    std::string stamp;
     client_id client{};
     quota_lease subscription; // null for a single fetch
     bool was_deferred = false;
     patch_base records = {};
+    std::optional<std::string> scope = {};
+    /// Only with other tokens, whose scopes are verified again for the
+    /// response.
+    std::unique_ptr<const model::read_query> query = {};
+
+    const std::string& token() const { return tokens.front().secret; }
   };
+
+  http::rendered_ptr subscribe(std::uint64_t call, fetch& added,
+                               const http::request& request,
+                               const http::read_action* read);
+  /// Updates the stamps. Returns false if the subscription must be reset.
+  bool revalidate(fetch& pending) const;
+  void unsubscribe(std::uint64_t call, const std::string& token);
+  void report_tokens(const fetch& ended, remote_reply& head) const;
 
   /// Adds the tokens that were written since the last call to `unchecked_`.
   void note_changed_tokens();
