@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
-"""Tokens with equal access share a subscription, and are revoked one by one."""
+"""A view follows its own token's permissions, also in a merged subscription."""
 
-from node import Node, equal, main, test, until
+import concurrent.futures
+import threading
+
+from node import Node, equal, main, read_answer, test, until
 from views import ROOT, RULES, WEB, register, settings, start_client, waiting_at
 
 STALE = "/v1/health/service/web?stale"
@@ -56,6 +59,11 @@ class Host:
         self.server.put(f"/v1/acl/policy/{policy['ID']}",
                         {"Name": policy["Name"], "Rules": HIDING}, headers=ROOT)
 
+    def limit(self, position, rate):
+        accessor = self.tokens[position]["AccessorID"]
+        self.server.put(f"/v1/operator/rate-limit/token/{accessor}",
+                        {"Rate": rate, "TTL": "1h"}, headers=ROOT)
+
     def delete(self, position):
         accessor = self.tokens[position]["AccessorID"]
         self.server.http("DELETE", f"/v1/acl/token/{accessor}",
@@ -94,10 +102,56 @@ def saved(binary, home):
 def limited(binary, home):
     host = Host(binary, home, [RULES] * 3)
     host.await_subscriptions(1)
-    accessor = host.tokens[0]["AccessorID"]
-    host.server.put(f"/v1/operator/rate-limit/token/{accessor}",
-                    {"Rate": 10_000, "TTL": "1h"}, headers=ROOT)
+    host.limit(0, rate=10_000)
     host.await_subscriptions(2)
+
+
+@test("a token that exceeds its rate limit loses a view with its permissions")
+def throttled(binary, home):
+    host = Host(binary, home, [RULES])
+    host.await_current()
+    host.limit(0, rate=1)
+    is_done = threading.Event()
+
+    def exceed_limit():
+        while not is_done.is_set():
+            with host.server.connect() as connection:
+                connection.sendall(
+                    f"GET {STALE}&token={host.tokens[0]['SecretID']} HTTP/1.1"
+                    "\r\nHost: a\r\n\r\n".encode())
+                is_done.wait(0.01)
+
+    def is_throttled():
+        host.deploy()
+        return int(host.client.http(
+            "GET", f"{WEB}&token={host.tokens[0]['SecretID']}"
+        ).headers["Age"] or 0) > 0
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        pool.submit(exceed_limit)
+        try:
+            until("the view falls behind", is_throttled)
+            host.narrow(0)
+            until("n1 is hidden",
+                  lambda: '"n1"' not in str(host.read(host.client)))
+        finally:
+            is_done.set()
+
+
+@test("a watcher narrowed between two requests wakes at the next change")
+def between_requests(binary, home):
+    host = Host(binary, home, [RULES])
+    path = f"{WEB}&token={host.tokens[0]['SecretID']}"
+    index = host.client.http("GET", path).ok().index
+    host.narrow(0)
+    host.await_current()
+    with host.client.connect() as watcher:
+        watcher.sendall(
+            f"GET {path}&index={index} HTTP/1.1\r\nHost: a\r\n\r\n".encode())
+        host.client.get(f"{path}&index={index}&wait=50ms")
+        register(host.server, 1, "critical")
+        status, body = read_answer(watcher)
+    equal((status, body.strip()), (200, b"[]"))
 
 
 @test("a token expires in a merged subscription while the servers are down",

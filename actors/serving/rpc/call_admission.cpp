@@ -5,6 +5,7 @@
 #include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/execute.hpp"
 #include "actors/serving/rpc/call_duration.hpp"
+#include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
 
@@ -125,9 +126,16 @@ bool admit_call(rpc_server_state& server, const open_request& call,
   const bool is_from_client = opened.takes_parts || !opened.by.address.empty();
   if (is_from_client && !is_subscription(origin))
     opened.watch.begin(with, request, symptoms::channel::forwarded);
-  if (is_from_client && has_client_limits(with) &&
-      throttle_request(call, with, request, routed, http::token_of(request)))
-    return false;
+  if (is_from_client && has_client_limits(with)) {
+    const auto token = http::token_of(request);
+    // A rejection has the stamp, or the view would outlast its permissions.
+    if (request.find_header(view_protocol::version_header) != nullptr &&
+        !std::holds_alternative<http::forward_action>(routed.what))
+      opened.throttled_view_token = token;
+    if (throttle_request(call, with, request, routed, token))
+      return false;
+    opened.throttled_view_token.reset();
+  }
   auto denial =
       admit_request(with, request, routed, origin, opened.usage.client());
   if (denial)

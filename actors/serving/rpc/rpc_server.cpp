@@ -13,6 +13,7 @@
 #include "actors/serving/rpc/monotonic_reads.hpp"
 #include "actors/serving/secondary/acl_home.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/serving/views/view_stamp.hpp"
 #include "actors/transport/answer_ref.hpp"
 #include "actors/transport/state_index.hpp"
 #include "http/options.hpp"
@@ -56,6 +57,9 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   state.numbers.erase(one.ticket);
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);
+  if (const auto& token = one.throttled_view_token)
+    head.headers.push_back(
+        {view_protocol::stamp_header, view_stamp(*state.with, *token)});
   one.usage.end(*state.with, head.status, (body ? *body : head.body).size());
   if (auto sample =
           one.watch.end(*state.with, head.status, body ? *body : head.body))

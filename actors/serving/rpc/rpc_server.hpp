@@ -41,6 +41,7 @@ struct rpc_server_state : rpc_server_parts {
     bool takes_parts = false;
     bool reports_state_index = false;       // see transport/state_index.hpp
     std::optional<std::string> grant_token; // see outage/token_grant.hpp
+    std::optional<std::string> throttled_view_token;
     bool is_write = false;
     bool awaits_leader = false; // a write that has not been proposed yet
     model::author by;           // whose request it is

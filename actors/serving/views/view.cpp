@@ -35,6 +35,11 @@ bool is_temporary_failure(const view_snapshot& reply) {
          !(response.body && is_query_not_found(*response.body));
 }
 
+bool has_other_rights(const view_snapshot& held, const view_snapshot& reply) {
+  return view_protocol::rights_in(held.stamp) !=
+         view_protocol::rights_in(reply.stamp);
+}
+
 // Rounds up, so that many clients time out in few groups.
 instant grouped_deadline(instant now, span wait) {
   auto step = std::max(wait / 32, span{1});
@@ -401,8 +406,7 @@ void agent_view::on_cached_reply(const pending_fetch& fetch,
                  ? std::nullopt
                  : std::optional(miss(reply));
     });
-  } else if (view_protocol::rights_in(reply.stamp) !=
-             view_protocol::rights_in(snapshot_.stamp)) {
+  } else if (has_other_rights(snapshot_, reply)) {
     snapshot_.valid_until = instant::min();
   }
 }
@@ -411,6 +415,9 @@ void agent_view::on_cached_reply(const pending_fetch& fetch,
 // servers, so only its failure is reported to clients.
 void agent_view::on_cached_failure(const pending_fetch& fetch,
                                    const view_snapshot& reply, instant now) {
+  if (reply.content->response()->status == 429 && !reply.stamp.empty() &&
+      !snapshot_.saved_age && has_other_rights(snapshot_, reply))
+    snapshot_.valid_until = instant::min();
   if (fetch.index > 0 && now - fetch.sent_at > view_retry_max)
     failures_ = 0;
   if (failures_ > 0) {
@@ -435,13 +442,13 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
                               instant now) {
   // New permissions, or another server's certificate, raise no index.
   // An evicted view has only its stamp to compare.
-  bool is_changed = snapshot_.content
-                        ? snapshot_.content != reply.content
-                        : !snapshot_.stamp.empty() &&
-                              view_protocol::rights_in(snapshot_.stamp) !=
-                                  view_protocol::rights_in(reply.stamp);
+  bool is_changed = snapshot_.content ? snapshot_.content != reply.content
+                                      : !snapshot_.stamp.empty() &&
+                                            has_other_rights(snapshot_, reply);
+  if (is_changed && reply.index == snapshot_.index)
+    ambiguous_index_ = reply.index;
   // A filter hides most changes of a service, but not their indexes.
-  if (!is_changed && records())
+  if (!is_changed && records() && snapshot_.index != ambiguous_index_)
     for (auto& [ticket, waiting] : clients_)
       if (waiting.index > 0 && waiting.index == snapshot_.index)
         waiting.index = std::max(waiting.index, reply.index);

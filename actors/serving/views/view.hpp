@@ -163,6 +163,8 @@ private:
   // -- of a cached view
   instant confirmed_at_{}; // when the snapshot was last known to be current
   instant next_fetch_at_{};
+  /// Two results had this index, so a client that names it may have the older.
+  modify_index ambiguous_index_ = 0;
   bool can_subscribe_ = false; // the next fetch may block
   bool is_failing_ = false;    // the last refresh has failed
   int failures_ = 0;           // since a subscription last worked
