@@ -198,6 +198,8 @@ def upgrade(binary, home, released):
         raise Skipped("the release is older than 0.4.0")
     east, west = Issuer(home, "east"), Issuer(home, "west")
     primary = server(released, home, "dc1")
+    if "ft_ll" in primary.get("/v1/agent/members", headers=AS_ROOT)[0]["Tags"]:
+        raise Skipped("the release has local logins")
     secondary = secondary_of(primary, home, **REPLICA)
     add_method(secondary, method(east)).ok()
     add_method(primary, method(east, "people", TokenLocality="global")).ok()
