@@ -228,7 +228,7 @@ e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
 e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3,
   'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
-e2e_exhaustive = ['gibibyte_snapshot_test', 'model_test', 'noisy_client_test',
+e2e_exhaustive = ['gibibyte_snapshot_test', 'noisy_client_test',
   'doctor_sweep_test']
 # The files whose tests are all in the extended tier. Other files mark single
 # tests with `extended=True`.
@@ -263,7 +263,7 @@ e2e_extended = e2e_sanitized + [
   # Third-party programs, or an earlier release.
   'check_expectations_test', 'check_tags_test',
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
-  'grpc_test', 'rolling_agents_test',
+  'grpc_test', 'model_test', 'rolling_agents_test',
   'consul_alerts_test', 'envoy_reconnect_test',
   'gateways_test', 'monitoring_test', 'nomad_test',
   'terraform_test', 'upgrade_test', 'vault_test', 'migration_vault_test',

@@ -12,7 +12,7 @@ import time
 
 from cluster import Cluster
 from node import (check, clean_environment, contains, dns_question, equal,
-                  LIBC, main, Node, test, until)
+                  LIBC, main, Node, Skipped, test, until)
 
 SECONDS = float(os.environ.get("PRAETOR_CHURN_SECONDS", "15"))
 NAMES = 20  # few, so that questions meet changes
@@ -137,7 +137,7 @@ def everything_changes(binary, home):
 @test("a crash leaves the names of its functions and the signal's status")
 def crash(binary, home):
     if "detect_leaks" in os.environ.get("ASAN_OPTIONS", ""):
-        return  # the sanitizer tells of crashes itself
+        raise Skipped("the sanitizer reports crashes itself")
     log_file = home / "agent.log"
     node = Node(binary, config={"log_file": str(log_file)}).start()
     # To the main thread: while that starts another one, it blocks all signals,

@@ -5,9 +5,11 @@ import json
 import re
 import zlib
 
+import axe
 from browser import CONTROL, ENTER, ESCAPE, check_console
 from cluster import Cluster
-from node import (Node, check, contains, equal, main, test, text64, until)
+from node import (Node, Skipped, check, contains, equal, main, test, text64,
+                  until)
 from ui_checks import check_accessible, check_by_axe
 from ui_pages import browser, in_transactions, register, see, type_in
 
@@ -713,6 +715,8 @@ def accessible(binary):
     check_accessible(tab, "a dialog")
     check_by_axe(tab, "a dialog")
     check_console(tab)
+    if axe.source() is None:
+        raise Skipped("axe-core is not available")
 
 
 if __name__ == "__main__":

@@ -38,10 +38,7 @@ TEST_CASE("no lost disk breaks a promise of Raft") {
 }
 
 TEST_CASE("the formal model allows each step that the cores take") {
-  if (!tests::has_spin()) {
-    MESSAGE("skipped: there is no spin");
-    return;
-  }
+  REQUIRE_MESSAGE(tests::has_spin(), "install the package spin");
   auto first = tests::seed();
   auto seeds = tests::sweep_size(seeds_by_default / 10);
   std::set<tests::model_step> taken;

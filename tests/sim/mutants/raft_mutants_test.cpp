@@ -69,7 +69,8 @@ bool is_refused_by_model(std::uint64_t seed) {
 }
 
 TEST_CASE("the formal model refuses the steps of mutants" *
-          doctest::skip(tests::mutants_are_slow || !tests::has_spin())) {
+          doctest::skip(tests::mutants_are_slow)) {
+  REQUIRE_MESSAGE(tests::has_spin(), "install the package spin");
   for (std::string name :
        {"commit_older_term", "acknowledge_unsaved", "leader_counts_unsaved",
         "apply_uncommitted", "snapshot_without_members", "vote_for_shorter_log",

@@ -132,8 +132,10 @@ TEST_CASE("the real disk says what kind of failure it met") {
 }
 
 TEST_CASE("a full device is an error that says so") {
-  if (!std::filesystem::exists("/dev/full"))
+  if (!std::filesystem::exists("/dev/full")) {
+    MESSAGE("skipped: there is no /dev/full");
     return;
+  }
   storage::posix_disk disk;
   auto opened = disk.open("/dev/full", open_mode::existing);
   REQUIRE(opened);
