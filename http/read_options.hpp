@@ -40,6 +40,11 @@ struct read_options {
   bool has_sole_index = true;
 };
 
+/// Programs use a new index of one query as the signal to repeat others, so a
+/// blocking query reports it even with an unchanged result. It first waits this
+/// long from its arrival, which combines the changes of a deploy.
+inline constexpr span trigger_interval = std::chrono::seconds(1);
+
 /// Marks an agent's request on behalf of any number of its clients.
 inline constexpr const char* view_version_header = "X-Praetor-View-Version";
 /// In such a request: all of those clients have sent the same index.

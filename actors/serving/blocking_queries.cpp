@@ -36,51 +36,6 @@ constexpr int idle_updates_max = 16;
 // A completed query is charged to no client, so only a short one is remembered.
 constexpr std::size_t remembered_query_bytes_max = 4096;
 
-void link(blocking_queries_state& state, group* one) {
-  state.everybody.insert(one);
-  auto& interest = one->interest;
-  switch (interest.what) {
-  case model::interest::shape::key:
-    state.by_key[interest.key].insert(one);
-    break;
-  case model::interest::shape::key_prefix:
-    state.by_prefix[interest.key].insert(one);
-    ++state.prefix_lengths[interest.key.size()];
-    break;
-  case model::interest::shape::topics:
-    for (auto& topic : interest.topics)
-      state.by_topic[topic].insert(one);
-    break;
-  }
-}
-
-void remove_from(group_index& index, const std::string& key, group* one) {
-  auto found = index.find(key);
-  PRAETOR_ASSERT(found != index.end());
-  found->second.erase(one);
-  if (found->second.empty())
-    index.erase(found);
-}
-
-void unlink(blocking_queries_state& state, group* one) {
-  state.everybody.erase(one);
-  auto& interest = one->interest;
-  switch (interest.what) {
-  case model::interest::shape::key:
-    remove_from(state.by_key, interest.key, one);
-    break;
-  case model::interest::shape::key_prefix:
-    remove_from(state.by_prefix, interest.key, one);
-    if (--state.prefix_lengths[interest.key.size()] == 0)
-      state.prefix_lengths.erase(interest.key.size());
-    break;
-  case model::interest::shape::topics:
-    for (auto& topic : interest.topics)
-      remove_from(state.by_topic, topic, one);
-    break;
-  }
-}
-
 // The watched prefix depends on which keys exist. The group must stay where it
 // is while pending changes may still look for it there.
 void update_prefix(blocking_queries_state& state, group* waiting,
@@ -91,15 +46,15 @@ void update_prefix(blocking_queries_state& state, group* waiting,
   auto interest = storage::interest_of(newest, waiting->asked->query);
   if (interest.key == waiting->interest.key)
     return;
-  unlink(state, waiting);
+  state.unlink(waiting);
   waiting->interest = std::move(interest);
-  link(state, waiting);
+  state.link(waiting);
 }
 
 void drop_if_empty(blocking_queries_state& state, group* one) {
   if (!one->watchers.empty() || one->at)
     return;
-  unlink(state, one);
+  state.unlink(one);
   state.groups.erase(one->asked->cache_key);
 }
 
@@ -134,18 +89,25 @@ const storage::topic_indexes& topics_of(blocking_queries_ptr self) {
   return self->state.readers->source().state.topics;
 }
 
-// Clients treat a new index as a change, so an unchanged result repeats theirs.
-http::rendered_ptr with_known_index(blocking_queries_ptr self,
-                                    const model::read_query& query,
-                                    const http::rendered_ptr& response,
-                                    modify_index known) {
-  auto newest = self->state.readers->newest();
-  if (known == 0 || response->index <= known ||
-      !topics_of(self).is_unchanged(*newest, query, known))
-    return response;
-  auto repeated = std::make_shared<http::rendered>(*response);
-  repeated->index = known;
-  return repeated;
+// Shortens the wait of a client that lacks only the latest index.
+void schedule_trigger(blocking_queries_ptr self, std::uint64_t ticket,
+                      watcher& waiting) {
+  auto& time = *self->state.time;
+  if (auto due = std::exchange(waiting.trigger_at, std::nullopt)) {
+    time.cancel(waiting.timer);
+    waiting.timer = time.remind(self, std::max(*due - time.now(), span{}),
+                                at::expire::value, ticket);
+  }
+}
+
+// An older index may also be from servers that were replaced, whose history
+// this one does not know. Consul has an index for each node, so its clients
+// expect no response for changes of other nodes.
+bool needs_latest_index(const storage::state& current,
+                        const http::read_action& read) {
+  return storage::index_of(current, read.query) > read.options.index &&
+         (read.query.kind != model::query_kind::catalog_node ||
+          current.restored > 0);
 }
 
 // The hash of the result that the client has, or 0 if that is unknown: this
@@ -154,8 +116,7 @@ std::size_t known_hash(blocking_queries_ptr self, group& waiting,
                        const http::read_action& read,
                        const storage::state& current) {
   auto& readers = *self->state.readers;
-  if (!readers.compares_results(read, current) ||
-      read.options.index > storage::newest_index(current))
+  if (read.options.index > storage::newest_index(current))
     return 0;
   auto response = readers.answer(read, current, [&] { return waiting.client; });
   auto newest = readers.newest();
@@ -167,11 +128,9 @@ std::size_t known_hash(blocking_queries_ptr self, group& waiting,
 void tell(blocking_queries_ptr self, const watcher_actor& who,
           std::uint64_t number,
           const std::shared_ptr<const http::read_action>& asked,
-          client_id client, modify_index known = 0) {
+          client_id client) {
   auto send = [=](const http::rendered_ptr& made) {
-    self->send(who, at::watch::value,
-               watch_answer{number,
-                            with_known_index(self, asked->query, made, known)});
+    self->send(who, at::watch::value, watch_answer{number, made});
   };
   self->state.readers->renew_rights(self, *asked, [=] {
     auto& readers = *self->state.readers;
@@ -198,6 +157,8 @@ void begin_telling(blocking_queries_ptr self, group* one, state_ptr at) {
         std::max(one->index, storage::journal_index(*at, query, one->searched));
   else
     one->index = topics_of(self).last_change(*at, query);
+  if (query.kind == model::query_kind::catalog_services)
+    one->reported = storage::index_of(*at, query);
   one->searched = storage::newest_index(*at);
   one->at = std::move(at);
   one->next = 0;
@@ -253,8 +214,9 @@ void tell_next(blocking_queries_ptr self) {
   for (int looks = 1;
        looks < looks_per_message && found != one->watchers.end() &&
        found->second.seen >= one->index;
-       ++looks)
-    ++found;
+       ++looks, ++found)
+    if (found->second.seen < one->reported)
+      schedule_trigger(self, found->first, found->second);
   if (found == one->watchers.end()) {
     state.to_tell.pop_front();
     return end_telling(self, one);
@@ -271,6 +233,8 @@ void tell_next(blocking_queries_ptr self) {
       waiting.result_hash != 0 &&
       waiting.result_hash == one->hasher.hash(answer)) {
     waiting.seen = one->index;
+    if (waiting.on_equal == equal_result::triggers)
+      schedule_trigger(self, found->first, waiting);
     return;
   }
   auto to = take(state, one, found->first, answer->index);
@@ -421,17 +385,22 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
     slot->asked = asked.asked;
     slot->client = watching_client(wanted, asked.client);
     slot->interest = storage::interest_of(*newest, wanted.query);
-    link(state, slot.get());
+    state.link(slot.get());
   } else {
     update_prefix(state, slot.get(), *newest);
   }
   auto ticket = state.next_ticket++;
   auto timer = state.time->remind(self, stretched(state, wanted.options.wait),
                                   at::expire::value, ticket);
-  slot->watchers.emplace(
-      ticket, watcher{asked.who, asked.number, wanted.options.index, timer,
-                      asked.client, wanted.options.has_sole_index,
-                      known_hash(self, *slot, wanted, *newest)});
+  auto& added = slot->watchers[ticket];
+  added = {asked.who, asked.number, wanted.options.index, timer, asked.client};
+  added.on_equal = state.readers->on_equal_result(wanted, *newest);
+  if (added.on_equal != equal_result::returns)
+    added.result_hash = known_hash(self, *slot, wanted, *newest);
+  if (wanted.options.wait > http::trigger_interval)
+    added.trigger_at = state.time->now() + http::trigger_interval;
+  if (needs_latest_index(*newest, wanted))
+    schedule_trigger(self, ticket, added);
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;
@@ -446,8 +415,7 @@ void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
   auto asked = found->second->asked;
   auto client = found->second->client;
   auto one = take(self->state, found->second, ticket);
-  tell(self, one.who, one.number, asked, client,
-       one.has_sole_index ? one.seen : 0);
+  tell(self, one.who, one.number, asked, client);
 }
 
 void on_unwatch(blocking_queries_ptr self, const watcher_actor& who,

@@ -32,8 +32,10 @@ struct blocking_queries_state {
     modify_index seen = 0; // waits for a newer one
     timer_id timer;
     waiting_client_ptr client;
-    bool has_sole_index = false; // see `read_options`
-    std::size_t result_hash = 0; // see `compares_results`; 0: unknown
+    equal_result on_equal = equal_result::returns;
+    std::size_t result_hash = 0; // 0: unknown
+    /// When it may return an unchanged result; none once its timer is for that.
+    std::optional<instant> trigger_at = {};
   };
   struct group {
     std::uint64_t serial = 0;
@@ -42,8 +44,9 @@ struct blocking_queries_state {
     model::interest interest;
     std::map<std::uint64_t, watcher> watchers; // by ticket
     /// Of a change that its watchers are being told, one after the other.
-    state_ptr at; // null: there is none
-    modify_index index = 0;
+    state_ptr at;              // null: there is none
+    modify_index index = 0;    // since which the result is unchanged
+    modify_index reported = 0; // of the list of services; may be higher
     modify_index searched = 0; // the journal was looked through up to here
     std::uint64_t next = 0;    // the ticket from which to go on
     http::rendered_ptr answer; // made when the first is told
@@ -91,6 +94,9 @@ struct blocking_queries_state {
   group_index by_prefix;
   std::map<std::size_t, std::size_t> prefix_lengths; // length -> how many
   group_index by_topic;
+
+  void link(group* waiting);
+  void unlink(group* waiting);
 };
 
 using blocking_queries_ptr =

@@ -68,7 +68,7 @@ interest on_matches(const read_query& query) {
 
 interest on_service_list(const read_query& query) {
   return query.node_meta.empty() && query.filter.empty()
-             ? on<topic::service_list>(query)
+             ? on<all_services>(query)
              : on<all_services, all_nodes>(query);
 }
 
@@ -227,7 +227,7 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::catalog_nodes:
     return {none, on<all_nodes>, record_kind::node, catalog_rules, anyone};
   case query_kind::catalog_services:
-    return {cacheable | coarse_index | compared, on_service_list,
+    return {cacheable | coarse_index, on_service_list,
             record_kind::catalog_service, catalog_rules, anyone};
   case query_kind::catalog_service:
     return {cacheable | of_service | coarse_index, on<topic::service>,
@@ -271,8 +271,9 @@ query_descriptor descriptor_of(query_kind kind) {
     return {homed | coarse_index, on<node_sessions>, no_filter, session_rules,
             anyone};
   case query_kind::prepared_get:
-  case query_kind::prepared_list:
     return {compared, on<all_queries>, no_filter, token, anyone};
+  case query_kind::prepared_list:
+    return {none, on<all_queries>, no_filter, token, anyone};
   case query_kind::node_dump:
     return {none, on_catalog, record_kind::node, catalog_rules, anyone};
   case query_kind::node_info:
@@ -311,7 +312,7 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::intention:
     return {compared, on<intentions>, no_filter, token, anyone};
   case query_kind::intentions:
-    return {compared, on<intentions>, record_kind::intention, token,
+    return {none, on<intentions>, record_kind::intention, token,
             authorize_intentions};
   case query_kind::intention_match:
     return {cacheable | coarse_index | compared, on_matches, no_filter, token,

@@ -26,7 +26,7 @@ inline constexpr unsigned of_proxies = 8;
 /// watches covers its whole result. See storage/state/topic_indexes.hpp.
 inline constexpr unsigned coarse_index = 16;
 /// Watches changes that often leave its result as it is, so a wait ends only if
-/// the result differs.
+/// the result differs. Not for queries that clients use as triggers.
 inline constexpr unsigned compared = 32;
 } // namespace query_trait
 

@@ -67,18 +67,14 @@ modify_index topic_indexes::last_change(const state& current,
   if (changed >= reported || !has_topic_index(current, query))
     return reported;
   auto watched = watched_by(query);
+  if (query.kind == model::query_kind::catalog_services &&
+      query.node_meta.empty() && query.filter.empty())
+    watched.topics = {model::topic::service_list};
   if (watched.what == model::interest::shape::key)
     changed = std::max(changed, slots_[key_slot(watched.key)].load());
   for (const auto& topic : watched.topics)
     changed = std::max(changed, slots_[topic_slot(topic)].load());
   return std::min(changed, reported);
-}
-
-bool topic_indexes::is_unchanged(const state& current,
-                                 const model::read_query& query,
-                                 modify_index since) const {
-  return has_topic_index(current, query) && current.acl.changed() <= since &&
-         last_change(current, query) <= since;
 }
 
 } // namespace praetor::storage

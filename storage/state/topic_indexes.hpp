@@ -2,7 +2,7 @@
 
 // Records when each topic and key last changed on this server. Many results
 // report the index of a whole table, which all releases must agree on. Blocking
-// queries use these indexes to ignore changes elsewhere in that table.
+// queries use these indexes to recognize changes elsewhere in that table.
 //
 // Topics share a fixed number of slots, and nothing is known of the time before
 // the last snapshot was loaded. Both can only make an index too high, which
@@ -25,9 +25,6 @@ public:
   /// An index since which the result is unchanged; at most its `index_of`.
   modify_index last_change(const state& current,
                            const model::read_query& query) const;
-  /// Whether neither the result nor any ACL record has changed after the index.
-  bool is_unchanged(const state& current, const model::read_query& query,
-                    modify_index since) const;
 
 private:
   static constexpr modify_index unknown = UINT64_MAX;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Blocking queries ignore the changes of other results."""
+"""Blocking queries report their true index, and wake as in Consul."""
 
 import concurrent.futures
 import time
@@ -50,7 +50,7 @@ def other_node(binary, home):
     for node in server, agent:
         for path, index in indexes.items():
             began = time.monotonic()
-            equal(index_of(node, path, index), index, path)
+            equal(index_of(node, path, index), index_of(server, path), path)
             check(time.monotonic() - began > 0.25, f"{path} did not wait")
     register(server, "mine", 2, "warning")
     for path, index in indexes.items():
@@ -102,29 +102,80 @@ def cached(binary, home):
     check(response.index >= index, f"index {index} became {response.index}")
 
 
-@test("a query waits through changes of records that it does not select")
-def selected(binary, home):
-    server, agent = start(binary, home)
-    paths = ("/v1/health/service/web?tag=warning",
-             "/v1/health/service/web?cached&tag=warning",
-             "/v1/health/service/web?filter=Node.Node==mine",
-             "/v1/catalog/service/web?filter=Node==mine")
-    queries = [(node, path, node.http("GET", path).ok())
-               for node in (server, agent) for path in paths]
+def check_triggers(nodes, paths, write):
+    """A write that leaves the results as they are ends the queries, but not in
+    their first second."""
+    def wait(node, path, first):
+        began = time.monotonic()
+        response = node.http("GET", f"{path}&index={first.index}").ok()
+        check(time.monotonic() - began > 0.9, f"{path} returned at once")
+        check(response.index > first.index, f"{path} repeated its index")
+        equal(response.body, first.body, path)
 
+    others = count_waiting(nodes[0])
+    queries = [(node, path, node.http("GET", path).ok())
+               for node in nodes for path in paths]
     with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
-        waits = [pool.submit(node.http, "GET", f"{path}&index={first.index}")
-                 for node, path, first in queries]
-        until("all queries wait", lambda: count_waiting(server) >= len(queries))
-        register(server, "other", 1)
-        done, _ = concurrent.futures.wait(waits, 0.5)
-        until("the cached index follows", lambda: (
-            agent.http("GET", paths[1]).index
-            == server.http("GET", paths[0]).index))
-        register(server, "mine", 2, "warning")
-        equal(len(done), 0, "queries that returned early")
-        for wait, (_, path, _) in zip(waits, queries, strict=True):
-            equal(wait.result().ok().body, server.http("GET", path).body, path)
+        waits = [pool.submit(wait, *query) for query in queries]
+        until("all queries wait",
+              lambda: count_waiting(nodes[0]) >= others + len(queries))
+        write()
+        for query in waits:
+            query.result()
+
+
+@test("the list of services is a trigger for every change of an instance")
+def service_list(binary, home):
+    server, agent = nodes = start(binary, home)
+    path = "/v1/catalog/services"
+    for write in (lambda: register(server, "other", 1),
+                  lambda: register(server, "other", 2),
+                  lambda: server.put("/v1/catalog/deregister",
+                                     {"Node": "other"})):
+        check_triggers(nodes, [f"{path}?stale", f"{path}?filter=Node==mine"],
+                       write)
+    for port, query in enumerate(("?stale", "?cached"), 2):
+        index = agent.http("GET", path + query).ok().index
+        register(server, "mine", port)
+        check(agent.http("GET", f"{path}{query}&index={index}").index > index,
+              "a change between two requests was missed")
+
+
+@test("a query is a trigger for the records that it does not select")
+def selected(binary, home):
+    server, agent = nodes = start(binary, home)
+    check_triggers(nodes, ("/v1/health/service/web?tag=warning",
+                           "/v1/health/service/web?passing",
+                           "/v1/health/service/web?filter=Node.Node==mine",
+                           "/v1/catalog/service/web?filter=Node==mine"),
+                   lambda: register(server, "other", 1, "critical"))
+    path = "/v1/health/service/web?cached&tag=warning"
+    index = agent.http("GET", path).ok().index
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        watcher = pool.submit(agent.http, "GET", f"{path}&index={index}")
+        concurrent.futures.wait([watcher], 0.3)
+        register(server, "other", 2)
+        check(watcher.result().index > index, "the cached index stayed")
+
+
+@test("records that a restore into new servers has lost get another index")
+def restored(binary):
+    def advance(server, count):
+        for port in range(1, count):
+            register(server, "other", port)
+            server.put("/v1/kv/other", str(port))
+
+    old = Node(binary).start()
+    backup = old.http("GET", "/v1/snapshot").ok().body
+    advance(old, 20)
+    old.put("/v1/kv/lost", "1")
+    register(old, "mine", 1, "warning")
+    indexes = {path: index_of(old, path) for path in ("/v1/kv/lost", *PATHS)}
+    new = Node(binary).start()
+    new.http("PUT", "/v1/snapshot", backup).ok()
+    advance(new, 40)
+    for path, index in indexes.items():
+        check(new.http("GET", f"{path}?index={index}").index > index, path)
 
 
 def check_wakes(nodes, paths, unrelated, related):
@@ -145,7 +196,7 @@ def check_wakes(nodes, paths, unrelated, related):
             equal(wait.result().ok().json(), nodes[0].get(path), path)
 
 
-@test("the catalog waits through checks, and ?passing through failing nodes")
+@test("the catalog waits through checks")
 def health_changes(binary, home):
     server, _ = nodes = start(binary, home)
     check_wakes(
@@ -155,9 +206,6 @@ def health_changes(binary, home):
             "Node": "mine", "SkipNodeUpdate": True,
             "Check": {"Name": "c", "Status": "passing", "Output": "new"}}),
         lambda: register(server, "other", 1, "critical"))
-    check_wakes(nodes, ["/v1/health/service/web?passing"],
-                lambda: register(server, "other", 2, "critical"),
-                lambda: register(server, "other", 2))
 
 
 @test("a query for proxies waits through the gateways of other services")
@@ -177,7 +225,7 @@ def gateways(binary, home):
                 lambda: link("db"), lambda: link("web"))
 
 
-@test("a query waits through changes that its token cannot see")
+@test("a change that the token cannot see is only a trigger")
 def hidden(binary, home):
     root = "11111111-2222-4333-8444-555555555555"
     server, _ = nodes = start(binary, home, {"acl": {
@@ -199,10 +247,9 @@ def hidden(binary, home):
     token = create_token(policy)
     # The first hidden record adds a header to the response.
     write("first")
-    check_wakes(nodes, [f"/v1/{path}&token={token}" for path in (
+    check_triggers(nodes, [f"/v1/{path}&token={token}" for path in (
         "health/service/web?stale", "health/state/any?stale",
-        "kv/app/?recurse")],
-        lambda: write("other"), lambda: write("mine"))
+        "kv/app/?recurse")], lambda: write("other"))
     check_wakes(nodes, [f"/v1/acl/tokens?policy={policy}"], create_token,
                 lambda: create_token(policy))
 

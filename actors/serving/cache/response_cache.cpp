@@ -40,6 +40,26 @@ std::string_view key_without_token(const http::read_action& read) {
                                : std::string_view(read.cache_key);
 }
 
+// The index of the list of services rises with every change of an instance,
+// but few of those change the body.
+bool outlasts_index(const model::read_query& query) {
+  return query.kind == model::query_kind::catalog_services;
+}
+
+modify_index reused_index(const storage::state& state,
+                          const model::read_query& query) {
+  return outlasts_index(query) ? storage::index_of(state, query) : 0;
+}
+
+http::rendered_ptr with_index_at_least(http::rendered_ptr response,
+                                       modify_index index) {
+  if (response->status != 200 || response->index >= index)
+    return response;
+  auto renewed = std::make_shared<http::rendered>(*response);
+  renewed->index = index;
+  return renewed;
+}
+
 } // namespace
 
 bool asked_before::note(const std::string& key, client_id client) {
@@ -67,34 +87,42 @@ http::rendered_ptr response_cache::refused(const http::read_action& asked,
   return from ? actors::refused(asked, *from) : nullptr;
 }
 
-bool response_cache::compares_results(const http::read_action& read,
-                                      const storage::state& state) {
+equal_result response_cache::on_equal_result(const http::read_action& read,
+                                             const storage::state& state) {
   const auto& query = read.query;
   if (has_trait(query, model::query_trait::compared))
-    return true;
+    return equal_result::waits;
+  if (query.kind == model::query_kind::catalog_services)
+    return equal_result::triggers;
   // A cached view needs each index, and compares by itself. In Consul, `?keys`
   // reports any write below its prefix, and clients rely on that.
   if (!read.options.has_sole_index || query.delta_after ||
       query.kind == model::query_kind::kv_keys)
-    return false;
+    return equal_result::returns;
   if (query.tag_filter || query.passing_only || !query.filter.empty() ||
-      !query.node_meta.empty() || query.linked != model::acl_selector::any)
-    return true;
-  if (has_trait(query, model::query_trait::of_proxies))
-    return true; // it watches the gateways of all services
+      !query.node_meta.empty())
+    return equal_result::triggers;
+  // These watch all ACL records, or the gateways of all services.
+  if (query.linked != model::acl_selector::any ||
+      has_trait(query, model::query_trait::of_proxies))
+    return equal_result::waits;
   auto rights = rights_of(read, state);
   const bool may_hide =
       rights && rights->who &&
       !model::read_scope(**rights->who, query).value_or("").empty();
   // A summary of a large catalog is too slow to rebuild after each change. The
   // web UI reloads the intentions whenever the topology returns.
-  return may_hide && !query.is_topology() &&
-         (read.takes_records || !storage::takes_long(state, query));
+  const bool compares =
+      may_hide && !query.is_topology() &&
+      (read.takes_records || !storage::takes_long(state, query));
+  return compares ? equal_result::triggers : equal_result::returns;
 }
 
 // Both grow only, and so does their sum when one of them does.
 modify_index response_cache::version_of(const http::read_action& asked,
                                         const storage::state& state) const {
+  if (outlasts_index(asked.query))
+    return source().state.topics.last_change(state, asked.query);
   return storage::version_of(state, asked.query) +
          (access_ && shows_acl_records(asked.query)
               ? access_control::acl_version(state)
@@ -152,7 +180,8 @@ http::rendered_ptr response_cache::answer(const http::read_action& asked,
     return key.empty() ? encode() : keys_.answer(key, version, encode);
   }
   if (auto known = find(key, version))
-    return known;
+    return with_index_at_least(std::move(known),
+                               reused_index(state, asked.query));
   if (slow_ && storage::takes_long(state, asked.query))
     return nullptr;
   auto answer = encode_read(asked, state, from);
@@ -173,6 +202,7 @@ void response_cache::answer_later(
   auto version = version_of(*asked, *state);
   auto key = key_of(*asked, from);
   auto source = snapshots();
+  auto index = reused_index(*state, asked->query);
   long_read job{
       .run =
           [=, records = asked->takes_records ? records_ : nullptr](
@@ -199,7 +229,7 @@ void response_cache::answer_later(
     auto current = newest().shared();
     if (from && !are_same_rights(from->who, rights_of(*asked, *current)->who))
       return answer_later(self, asked, current, done, client, presence);
-    done(made);
+    done(with_index_at_least(made, index));
   });
 }
 

@@ -59,6 +59,14 @@ inline std::string_view verified_token(const http::read_action& read) {
 class record_reader;
 struct open_request;
 
+/// What a blocking query does when a change that it watches leaves its result
+/// as it is.
+enum class equal_result : std::uint8_t {
+  returns,  // at once, without comparing the results
+  triggers, // returns after `http::trigger_interval`
+  waits,
+};
+
 class response_cache {
 public:
   explicit response_cache(const std::shared_ptr<shared_state>& shared,
@@ -81,10 +89,8 @@ public:
   /// Why whoever asks may not; null: may.
   http::rendered_ptr refused(const http::read_action& asked,
                              const storage::state& state);
-  /// Whether a blocking query watches more than it returns, so that only a
-  /// different result should end its wait.
-  bool compares_results(const http::read_action& read,
-                        const storage::state& state);
+  equal_result on_equal_result(const http::read_action& read,
+                               const storage::state& state);
 
   /// Names the servers that `renew_rights` asks.
   void ask_rights_of(rights_source servers) { servers_ = std::move(servers); }

@@ -450,8 +450,13 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
   // A filter hides most changes of a service, but not their indexes.
   if (!is_changed && records() && snapshot_.index != ambiguous_index_)
     for (auto& [ticket, waiting] : clients_)
-      if (waiting.index > 0 && waiting.index == snapshot_.index)
-        waiting.index = std::max(waiting.index, reply.index);
+      if (waiting.index > 0 && waiting.index == snapshot_.index &&
+          reply.index > waiting.index) {
+        waiting.index = reply.index;
+        if (!waiting.on_update)
+          waiting.deadline = std::min(
+              waiting.deadline, waiting.arrived_at + http::trigger_interval);
+      }
   snapshot_ = std::move(reply);
   confirmed_at_ = now;
   if (snapshot_.source && !snapshot_.source->leader_known)

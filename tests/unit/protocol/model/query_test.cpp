@@ -38,7 +38,7 @@ TEST_CASE("a key is watched alone, a listing by its prefix") {
 
 TEST_CASE("every read of the catalogue watches its topic") {
   CHECK(topics(query_kind::catalog_nodes) == texts{topic::all_nodes});
-  CHECK(topics(query_kind::catalog_services) == texts{topic::service_list});
+  CHECK(topics(query_kind::catalog_services) == texts{topic::all_services});
   CHECK(topics(query_kind::catalog_service, "w") == texts{topic::service("w")});
   CHECK(topics(query_kind::catalog_connect, "w") ==
         texts{topic::connect("w"), topic::gateways});

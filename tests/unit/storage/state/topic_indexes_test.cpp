@@ -202,8 +202,12 @@ TEST_CASE("each kind of query is woken only by the writes in its row") {
 TEST_CASE("the list of services changes only with names and tags") {
   server node;
   auto wakes = [&](const model::command& command) {
-    return is_announced({query_kind::catalog_services}, node.run(command));
+    const model::read_query query{query_kind::catalog_services};
+    auto seen = newest_index(node.current);
+    CHECK(is_announced(query, node.run(command)));
+    return node.topics.last_change(node.current, query) > seen;
   };
+  node.run(write('K', 1));
   CHECK(wakes(instance("n2", "web", 1, {"x", "y"})));
   CHECK_FALSE(wakes(instance("n3", "web", 1, {"x", "y"})));
   CHECK_FALSE(wakes(instance("n1", "web", 1, {"x", "y"})));
@@ -220,7 +224,7 @@ TEST_CASE("a result counts as changed unless the topics rule that out") {
   model::read_query query{query_kind::catalog_node, "a"};
   auto seen = index_of(node.current, query);
   node.run(write('s', 1));
-  REQUIRE(node.topics.is_unchanged(node.current, query, seen));
+  REQUIRE(node.topics.last_change(node.current, query) <= seen);
   SUBCASE("a removal") {
     node.run(model::catalog_deregister{"a", "a", ""});
   }
@@ -230,9 +234,6 @@ TEST_CASE("a result counts as changed unless the topics rule that out") {
   SUBCASE("a restore") {
     node.topics.record(node.current, {.everything = true});
   }
-  SUBCASE("new permissions") {
-    node.run(write('R', 1));
-  }
   SUBCASE("a prefix of an ID") {
     query.name = "12ab";
   }
@@ -240,7 +241,7 @@ TEST_CASE("a result counts as changed unless the topics rule that out") {
     query.name = "missing";
     seen = 1;
   }
-  CHECK_FALSE(node.topics.is_unchanged(node.current, query, seen));
+  CHECK(node.topics.last_change(node.current, query) > seen);
 }
 
 } // namespace praetor::storage::topic_indexes_test
