@@ -387,8 +387,7 @@ void perform(agent_ptr self, const agent::output& out) {
     look(self, one);
   for (auto& one : out.pauses)
     time.remind(self, one.time, at::expire::value, one.ticket);
-  for (auto& one : out.files)
-    save(self, one);
+  save_files(self, out);
   for (auto& one : out.proposals)
     propose(self, one);
   for (auto& one : out.answers)
@@ -405,7 +404,7 @@ agent::settings settings_of(const agent_context& context) {
   agent::settings chosen;
   chosen.node = context.info->node;
   chosen.has_access_control = context.access != nullptr;
-  chosen.keeps_files = static_cast<bool>(context.store);
+  chosen.keeps_files = chosen.saves_results = static_cast<bool>(context.store);
   chosen.update_interval = context.config().checks_policy.update_interval;
   chosen.scripts = script_permit_of(context.config());
   chosen.alias_reporter =

@@ -180,7 +180,7 @@ result<std::optional<agent::seen_node>> read_seen_node(std::string_view body);
 
 // -- persistence.cpp: registrations on disk ----------------------------------
 
-void save(agent_ptr self, const agent::file_change& change);
+void save_files(agent_ptr self, const agent::output& out);
 
 // -- tokens.cpp: the agent's own ACL tokens ----------------------------------
 

@@ -159,6 +159,7 @@ result<model::kept_local> consul_local_files::load() {
     if (const auto& id = check.definition.id; check.definition.ttl != span())
       ttl_states_[id] = {id, check.status, check.output,
                          local->expiries.by_check[id] / std::milli::den};
+  local->results = local_files(disk_, data_dir_).load_results();
   return local;
 }
 
@@ -201,6 +202,10 @@ status consul_local_files::save(const model::kept_check& check) {
            (wall_now_ms() / std::milli::den) +
                static_cast<std::uint64_t>(ttl.count())};
   return write(consul_check_states, id, http::encode_check_state_file(state));
+}
+
+status consul_local_files::save(const model::saved_results& results) {
+  return local_files(disk_, data_dir_).save(results);
 }
 
 status consul_local_files::save(const model::kept_expiries& expiries) {

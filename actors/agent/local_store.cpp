@@ -28,6 +28,7 @@ constexpr std::size_t readable_bytes_max = 64;
 constexpr std::string_view aside_suffix = ".new";
 
 constexpr const char* expiries_name = "expiries";
+constexpr const char* results_name = "check-results";
 
 // ASCII alone, whatever the locale says.
 bool is_plain(char c) {
@@ -136,7 +137,28 @@ result<model::kept_local> local_files::load() {
     log::error("agent: failed to load a state file, skipping it: file={}/{} "
                "error=\"{}\"",
                directory_, expiries_name, expiries.failure().text);
+  found.results = load_results();
   return found;
+}
+
+std::optional<model::saved_results> local_files::load_results() {
+  auto results = read<model::saved_results>(*disk_, directory_, results_name,
+                                            model::decode_local_results);
+  if (results)
+    return *std::move(results);
+  if (results.failure().code == errc::not_found)
+    return std::nullopt;
+  log::warn("agent: failed to load the last results of checks: {}",
+            results.failure().text);
+  return model::saved_results{};
+}
+
+status local_files::save(const model::saved_results& results) {
+  auto saved = write(directory_, results_name, model::encode_local(results));
+  // On a full disk, the catalog has later statuses than the previous file.
+  if (!saved)
+    std::ignore = disk_->remove(directory_ + "/" + results_name);
+  return saved;
 }
 
 status local_files::save(const model::service_definition& what) {
@@ -198,6 +220,9 @@ local_store(local_store_ptr self, std::shared_ptr<local_persistence> files) {
       },
       [=](at::save, const model::kept_expiries& what) {
         return fault_of(on->save(what));
+      },
+      [=](at::save, const model::saved_results& results) {
+        return fault_of(on->save(results));
       },
       [=](at::remove, at::service, const std::string& id) {
         return fault_of(on->remove_service(id));

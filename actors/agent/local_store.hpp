@@ -1,8 +1,9 @@
 #pragma once
 
 // The files of what an agent was told over its API: one for each service in
-// DIRECTORY/services and for each check in DIRECTORY/checks, and one for all
-// TTL checks, DIRECTORY/expiries. A file is
+// DIRECTORY/services and for each check in DIRECTORY/checks, one for all TTL
+// checks, DIRECTORY/expiries, and one for the latest results of checks,
+// DIRECTORY/check-results. A file is
 //
 //     u32   0x434c5250, in the file `PRLC`
 //     ...   the service or check (protocol/model/local_codec.hpp)
@@ -36,6 +37,7 @@ public:
   virtual status save(const model::service_definition& definition) = 0;
   virtual status save(const model::kept_check& check) = 0;
   virtual status save(const model::kept_expiries& expiries) = 0;
+  virtual status save(const model::saved_results& results) = 0;
   /// No error when there is no such file.
   virtual status remove_service(const std::string& id) = 0;
   virtual status remove_check(const std::string& id) = 0;
@@ -49,6 +51,8 @@ public:
   status save(const model::service_definition& what) override;
   status save(const model::kept_check& what) override;
   status save(const model::kept_expiries& what) override;
+  status save(const model::saved_results& results) override;
+  std::optional<model::saved_results> load_results();
   status remove_service(const std::string& id) override;
   status remove_check(const std::string& id) override;
 

@@ -38,8 +38,19 @@ private:
 
 } // namespace
 
-void save(agent_ptr self, const agent::file_change& change) {
-  std::visit(file_writer{self, change.whose}, change.what);
+void save_files(agent_ptr self, const agent::output& out) {
+  for (const auto& change : out.files)
+    std::visit(file_writer{self, change.whose}, change.what);
+  if (!out.results)
+    return;
+  // The store reports a failure, which must not fail a client's heartbeat.
+  auto done = [self] {
+    self->state.core.on_results_saved();
+    carry_out(self);
+  };
+  request(self, self->state.context->store, at::save::value, *out.results)
+      .then([done](const std::string&) { done(); },
+            [done](caf::error&) { done(); });
 }
 
 } // namespace praetor::actors

@@ -13,6 +13,7 @@ namespace praetor::actors {
 namespace {
 
 constexpr const char* run_marker_name = "/running";
+constexpr const char* results_mark = " results";
 
 // Releases without the marker save their member list whenever they join. It
 // shows only that they ran since the boot, and not for how long.
@@ -36,7 +37,8 @@ host_uptime read_host_uptime() {
 
 status write_run_marker(const std::string& data_dir, const host_uptime& now) {
   auto path = data_dir + run_marker_name;
-  auto line = now.boot_id + " " + std::to_string(now.seconds) + "\n";
+  auto line =
+      now.boot_id + " " + std::to_string(now.seconds) + results_mark + "\n";
   // In place, so that neither a crash nor a full disk leaves an empty file.
   const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   const int failure =
@@ -65,6 +67,12 @@ bool has_run_recently(const std::string& data_dir, const host_uptime& now,
   return std::chrono::seconds(now.seconds - last.seconds) -
              run_marker_interval <=
          max_age;
+}
+
+bool has_saved_results(const std::string& data_dir) {
+  std::ifstream marker(data_dir + run_marker_name);
+  std::string line;
+  return std::getline(marker, line) && line.ends_with(results_mark);
 }
 
 } // namespace praetor::actors

@@ -1,9 +1,9 @@
 #pragma once
 
 // The file DATA_DIR/running records when the agent last ran: the host's boot
-// ID, a space, and the seconds since that boot. It decides whether the statuses
-// that the catalog has of the agent's checks are still recent at the next
-// start.
+// ID, the seconds since that boot and the word "results", separated by spaces.
+// It decides whether the last results of the agent's checks are still recent at
+// the next start.
 
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
@@ -26,5 +26,8 @@ status write_run_marker(const std::string& data_dir, const host_uptime& now);
 /// Call this before the agent writes to the directory.
 bool has_run_recently(const std::string& data_dir, const host_uptime& now,
                       span max_age);
+
+/// False after a rollback to a release that leaves the saved results outdated.
+bool has_saved_results(const std::string& data_dir);
 
 } // namespace praetor::actors

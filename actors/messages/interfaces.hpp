@@ -375,6 +375,8 @@ using local_store_actor = caf::typed_actor<
     caf::replies_to<at::save, model::kept_check>::with<std::string>,
     /// The expiry times of all TTL checks. Local.
     caf::replies_to<at::save, model::kept_expiries>::with<std::string>,
+    /// Local.
+    caf::replies_to<at::save, model::saved_results>::with<std::string>,
     caf::replies_to<at::remove, at::service, std::string>::with<std::string>,
     caf::replies_to<at::remove, at::check, std::string>::with<std::string>>;
 
@@ -488,6 +490,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::user_event)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::service_definition)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::kept_check)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::kept_expiries)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::saved_results)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::received_bytes)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::watch_answer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::watch_request)

@@ -393,6 +393,8 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     made->kept.has_run_recently =
         has_run_recently(made->config.data_dir, read_host_uptime(),
                          made->config.checks_policy.status_max_age);
+    if (!has_saved_results(made->config.data_dir))
+      made->kept.results.reset();
   }
   made->core_loop = std::make_unique<io::loop>(made->system);
   for (unsigned i = 0; i < made->plan.count; ++i)

@@ -310,7 +310,8 @@ void execute(const open_request& to, const serving_parts& with,
                       [=, &with] { send_write(to, with, std::move(*kept)); });
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
     auto newest = with.readers->newest();
-    if (auto no = storage::refused(*newest, *who, kept->command))
+    if (auto no = storage::refused(*newest, *who, kept->command,
+                                   {.is_from_agent = kept->is_from_agent}))
       return conclude_write(to, kept->response, *no);
     if (!std::holds_alternative<model::acl_change>(kept->command))
       return send_write(to, with, std::move(*kept), who);

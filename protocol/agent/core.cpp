@@ -20,6 +20,7 @@ core::core(settings rules, std::uint64_t seed)
 
 output core::take_output() {
   sync_tags();
+  save_results();
   // The answer to a look may come at once. Then the catalogue gets an alias
   // with the right status.
   if (out_.looks.empty())
@@ -124,12 +125,15 @@ void core::follow(const model::probe_changes& changes) {
       new_aliases_.erase(id);
       expiries_.by_check.erase(id);
       first_results_.erase(id);
+      failed_node_checks_.erase(id);
+      review_result(id);
       end_resumption(id, {});
     }
   for (auto& id : changes.start) {
     auto found = local_.checks.find(id);
     if (found == local_.checks.end())
       continue;
+    review_result(id);
     if (found->second.definition.kind() == "alias")
       new_aliases_.insert(id);
     if (found->second.is_tag_check() || found->second.definition.kind().empty())
@@ -161,6 +165,8 @@ status core::add_service(model::service_definition definition,
       expiries_.by_check.erase(check);
     keep_check(check, whose);
   }
+  for (const auto* check : local_.checks_of(id))
+    review_result(check->record.id);
   follow(*changes);
   settle(whose);
   return {};
@@ -321,6 +327,8 @@ void core::on_status(const std::string& id, const std::string& status,
       keep_check(id, whose);
     repeat_aliases();
   }
+  if (is_first || has_new_status)
+    record_result(check, whose);
   settle(whose);
 }
 

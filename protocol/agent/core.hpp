@@ -56,6 +56,7 @@ struct settings {
   model::script_permit scripts;
   /// Is copied for each other node that an alias check watches.
   job_reporter alias_reporter = [](const job_status&) {};
+  bool saves_results = false;
 };
 
 /// The agent's own tokens; they may change at any time.
@@ -155,6 +156,7 @@ public:
   void restore(const model::kept_local& kept, const kept_rules& rules,
                std::uint64_t wall_ms);
   void on_saved(waiter whose, const std::string& fault);
+  void on_results_saved();
 
   // -- catalogue -------------------------------------------------------------
 
@@ -171,7 +173,7 @@ public:
   /// Compares soon: something was changed that may allow what was refused.
   void compare();
   /// Gives the checks that have had no result since a short restart their
-  /// status in the catalog. Call it before computing the repairs.
+  /// last status. Call it before computing the repairs.
   void resume_statuses(const check_lookup& in_catalog);
   void on_catalog(const repairs& wrong, instant now);
   /// Call this before `on_outcome` if the command's token was denied.
@@ -247,7 +249,12 @@ private:
   std::string token_for_node(const std::string& node) const;
 
   // resuming.cpp
-  void begin_resumption();
+  std::uint64_t definition_hash(const model::local_check& check) const;
+  void record_result(const model::local_check& check, waiter whose = 0);
+  void review_result(const std::string& id);
+  void await_results(waiter whose);
+  void save_results();
+  void begin_resumption(const model::kept_local& kept);
   void end_resumption(const std::string& id, const std::string& service);
   bool depends_on_unknown(const model::local_check& check) const;
   bool withhold_service(const std::string& id);
@@ -296,6 +303,14 @@ private:
   std::set<std::string> withheld_services_;
   /// The checks whose first output no comparison has seen in the catalog yet.
   std::set<std::string> first_results_;
+  /// The node checks that the catalog has had as failing.
+  std::set<std::string> failed_node_checks_;
+
+  model::saved_results results_;
+  bool has_unsaved_results_ = false;
+  std::vector<waiter> next_results_waiters_;
+  /// Set during a write. One at a time lets a burst of results share writes.
+  std::optional<std::vector<waiter>> results_waiters_;
 
   struct waiting {
     std::size_t left = 0;

@@ -111,6 +111,7 @@ span core::resume_ttl(const std::string& id, std::uint64_t wall_ms) {
 
 void core::save_expiries(waiter whose) {
   hold(whose);
+  await_results(whose);
   if (std::exchange(expiries_are_new_, false)) {
     std::erase_if(expiries_.by_check, [&](auto& one) {
       return !local_.checks.contains(one.first);
@@ -199,8 +200,7 @@ void core::restore(const model::kept_local& kept, const kept_rules& rules,
       keep_check(id);
   }
   follow(changes);
-  if (kept.has_run_recently)
-    begin_resumption();
+  begin_resumption(kept);
 }
 
 } // namespace praetor::agent

@@ -83,6 +83,8 @@ struct output {
   std::vector<look> looks;
   std::vector<pause> pauses;
   std::vector<file_change> files;
+  /// Save these, then call `core::on_results_saved`, even after a failure.
+  std::optional<model::saved_results> results;
   std::vector<proposal> proposals;
   std::vector<settled> answers;
   /// Compare the catalogue with the agent, then call `core::on_catalog`.

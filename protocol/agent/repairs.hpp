@@ -18,6 +18,8 @@ struct repairs {
   /// By service id: tags that others set, of services that let them
   /// (`enable_tag_override`). The agent takes them over.
   std::map<std::string, std::vector<std::string>> tags;
+  /// The checks of the node itself that do not pass in the catalog.
+  std::vector<std::string> failing_node_checks = {};
 
   friend bool operator==(const repairs&, const repairs&) = default;
 };

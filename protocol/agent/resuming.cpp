@@ -1,24 +1,113 @@
 // A restart of the agent says nothing about the health of its services. So a
-// check that has not run yet takes its status from the catalog, and until it
-// has one, no command carries the assumed status there.
+// check that has not run yet continues with the agent's own last result for the
+// same definition, and no command carries an assumed status meanwhile.
 
 #include "protocol/agent/core.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
 namespace praetor::agent {
 
-void core::begin_resumption() {
+std::uint64_t core::definition_hash(const model::local_check& check) const {
+  model::service_definition subject;
+  subject.checks = {check.definition.open()};
+  subject.checks.front().token.clear();
+  if (auto owner = local_.services.find(check.record.service_id);
+      owner != local_.services.end()) {
+    const auto& instance = owner->second.definition.service;
+    subject.service.name = instance.name;
+    subject.service.address = instance.address;
+    subject.service.port = instance.port;
+  }
+  return fnv1a(model::encode_local(subject));
+}
+
+// A TTL check from the API has its status in its own file.
+void core::record_result(const model::local_check& check, waiter whose) {
+  if (!settings_.saves_results || check.is_tag_check() ||
+      check.definition.kind() == "alias" || is_renewed(check.record.id))
+    return;
+  const model::saved_result latest{definition_hash(check), check.record.status};
+  if (std::exchange(results_.by_check[check.record.id], latest) != latest)
+    has_unsaved_results_ = true;
+  await_results(whose);
+}
+
+// The check or its instance was registered again, or removed.
+void core::review_result(const std::string& id) {
+  auto saved = results_.by_check.find(id);
+  auto check = local_.checks.find(id);
+  const bool exists = check != local_.checks.end();
+  if (saved == results_.by_check.end() ||
+      (exists && !is_renewed(id) &&
+       saved->second.definition == definition_hash(check->second)))
+    return;
+  results_.by_check.erase(saved);
+  has_unsaved_results_ = true;
+  if (!exists)
+    return;
+  end_resumption(id, check->second.record.service_id);
+  const auto& current = check->second;
+  if (current.has_result ||
+      current.record.status == model::check_status::critical)
+    record_result(current);
+}
+
+void core::await_results(waiter whose) {
+  if (whose == 0 || (!has_unsaved_results_ && !results_waiters_))
+    return;
+  hold(whose);
+  if (has_unsaved_results_)
+    next_results_waiters_.push_back(whose);
+  else if (results_waiters_)
+    results_waiters_->push_back(whose);
+}
+
+void core::save_results() {
+  if (results_waiters_ || !std::exchange(has_unsaved_results_, false))
+    return;
+  results_waiters_ = std::exchange(next_results_waiters_, {});
+  out_.results = results_;
+}
+
+void core::on_results_saved() {
+  if (auto waiters = std::exchange(results_waiters_, std::nullopt))
+    settle(*waiters);
+}
+
+void core::begin_resumption(const model::kept_local& kept) {
   for (const auto& [id, check] : local_.checks) {
     auto kind = check.definition.kind();
+    if (kind.empty() || check.has_result || check.is_tag_check())
+      continue;
     // Without an unexpired report, a TTL check has nothing to continue.
+    const bool has_report =
+        kind == "ttl" && check.from_files && expiries_.by_check.contains(id);
     const bool can_resume =
-        kind == "ttl"     ? check.from_files && expiries_.by_check.contains(id)
-        : kind == "alias" ? !status_of_alias(id)
-                          : !kind.empty();
-    if (can_resume && !check.has_result && !check.is_tag_check())
+        kept.has_run_recently && (kind == "ttl"     ? has_report
+                                  : kind == "alias" ? !status_of_alias(id)
+                                                    : true);
+    if (kept.results && kind != "alias") {
+      auto saved = kept.results->by_check.find(id);
+      if (saved == kept.results->by_check.end() ||
+          saved->second.definition != definition_hash(check) ||
+          !model::check_status::is_known(saved->second.status))
+        continue;
+      // A configured status must not replace a failure.
+      const auto& status = saved->second.status;
+      if (!can_resume && (status != model::check_status::critical ||
+                          !(kept.has_run_recently || has_report)))
+        continue;
+      results_.by_check.insert(*saved);
+      if (status != model::check_status::passing)
+        local_.set_status(id, status, "");
+    }
+    if (can_resume)
       unknown_checks_.insert(id);
   }
+  has_unsaved_results_ |= kept.results && *kept.results != results_;
+  repeat_aliases();
 }
 
 void core::resume_statuses(const check_lookup& in_catalog) {
@@ -29,12 +118,24 @@ void core::resume_statuses(const check_lookup& in_catalog) {
     const auto& check = local_.checks.at(id);
     auto kind = check.definition.kind();
     auto known = in_catalog(id);
-    // The agent's token may be unable to read the check, so wait for the probe.
-    if (!known || known->service_id != check.record.service_id ||
-        known->type != check.record.type ||
-        !model::check_status::is_known(known->status))
+    if (known && (known->service_id != check.record.service_id ||
+                  known->type != check.record.type ||
+                  !model::check_status::is_known(known->status)))
+      known = nullptr;
+    // A TTL report is saved before it is acknowledged, but a crash may have
+    // preceded the saving of a probe's last failure.
+    auto own = results_.by_check.find(id);
+    const bool uses_own =
+        own != results_.by_check.end() &&
+        (kind == "ttl" || own->second.status == model::check_status::critical ||
+         (known && known->status == model::check_status::passing));
+    if (known && (!uses_own || own->second.status == known->status))
+      local_.set_status(id, known->status, known->output);
+    else if (uses_own)
+      local_.set_status(id, own->second.status, "");
+    else // the agent's token may be unable to read it, so wait for the probe
       return kind == "ttl" || kind == "alias";
-    local_.set_status(id, known->status, known->output);
+    record_result(check);
     if (kind == "ttl")
       out_.start.push_back(id); // continues the TTL of that report
     return true;

@@ -69,6 +69,8 @@ bool core::is_on_its_way(const std::string& service) const {
 
 void core::on_catalog(const repairs& wrong, instant now) {
   has_unsent_changes_ = false;
+  failed_node_checks_.insert(wrong.failing_node_checks.begin(),
+                             wrong.failing_node_checks.end());
   for (auto& [id, tags] : wrong.tags) {
     if (is_on_its_way(id))
       continue; // our tags are newer
@@ -258,25 +260,34 @@ void core::send_removal(task one, told& so_far) {
           {std::move(one.waiters), {}});
 }
 
-// A dead instance must leave discovery even if its token was deleted. The
-// agent's token may report failures on its node, but no recovery.
+// A dead instance must leave discovery even if its token was deleted, and
+// return when it recovers. The agent's token may report both on its node.
 void core::on_denial(std::uint64_t number) {
   auto& denied = sent_.at(number);
   for (const auto& id : denied.checks) {
     auto found = local_.checks.find(id);
-    if (found == local_.checks.end() || token_of_check(id) == tokens_.own)
+    if (found == local_.checks.end() ||
+        (denied.service.empty() && token_of_check(id) == tokens_.own))
       continue;
     const auto& check = found->second;
     const bool is_observed =
         check.has_result ||
         (check.definition.kind() == "alias" && status_of_alias(id));
-    if (!is_observed || check.record.status == model::check_status::passing)
+    if (!is_observed)
       continue;
+    // The servers would accept a new node check, which only a failure
+    // justifies.
+    if (check.record.service_id.empty()) {
+      if (check.record.status != model::check_status::passing)
+        failed_node_checks_.insert(id);
+      else if (!failed_node_checks_.contains(id))
+        continue;
+    }
     auto command = for_own_node();
     command.skip_node_update = true;
     command.checks.push_back(check.record);
     propose(
-        {0, std::move(command), tokens_.own, "failure: check=" + id, {}, true},
+        {0, std::move(command), tokens_.own, "status: check=" + id, {}, true},
         {});
   }
 }

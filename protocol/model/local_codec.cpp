@@ -19,7 +19,7 @@ using archive::writer;
 // Raised with every change of the fields below. Readers reject other versions.
 constexpr std::uint8_t version = 2;
 
-enum class local_tag : std::uint8_t { service = 1, check, expiries };
+enum class local_tag : std::uint8_t { service = 1, check, expiries, results };
 
 // Set in the tag of a record that is followed by the extensions of its checks.
 // Earlier releases reject only these records, instead of running a check with
@@ -60,6 +60,16 @@ template <class Archive, is_a<kept_expiries> T>
 void fields(Archive& a, T& x) {
   auto& [by_check] = x;
   a.map(by_check, [](auto& b, auto& at) { b.number(at); });
+}
+
+template <class Archive, is_a<saved_results> T>
+void fields(Archive& a, T& x) {
+  auto& [by_check] = x;
+  a.map(by_check, [](auto& b, auto& saved) {
+    auto& [definition, status] = saved;
+    b.number(definition);
+    in_order(b, status);
+  });
 }
 
 template <class Archive, is_a<check_definition> T>
@@ -160,6 +170,10 @@ std::string encode_local(const kept_expiries& what) {
   return encode_as(local_tag::expiries, what);
 }
 
+std::string encode_local(const saved_results& results) {
+  return encode_as(local_tag::results, results);
+}
+
 result<service_definition> decode_local_service(std::string_view bytes) {
   return decode_as<service_definition>(local_tag::service, bytes);
 }
@@ -170,6 +184,10 @@ result<kept_check> decode_local_check(std::string_view bytes) {
 
 result<kept_expiries> decode_local_expiries(std::string_view bytes) {
   return decode_as<kept_expiries>(local_tag::expiries, bytes);
+}
+
+result<saved_results> decode_local_results(std::string_view bytes) {
+  return decode_as<saved_results>(local_tag::results, bytes);
 }
 
 } // namespace praetor::model

@@ -8,6 +8,7 @@
 #include "protocol/base/result.hpp"
 #include "protocol/model/definition.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,21 @@ struct kept_expiries {
   friend bool operator==(const kept_expiries&, const kept_expiries&) = default;
 };
 
+/// The latest result of a check, for the next start of its agent.
+struct saved_result {
+  /// A hash of the check's definition and of its instance's name and address.
+  std::uint64_t definition = 0;
+  std::string status;
+
+  bool operator==(const saved_result&) const = default;
+};
+
+struct saved_results {
+  std::map<std::string, saved_result> by_check;
+
+  bool operator==(const saved_results&) const = default;
+};
+
 /// Everything that one agent has saved.
 struct kept_local {
   std::vector<service_definition> services;
@@ -39,15 +55,19 @@ struct kept_local {
   kept_expiries expiries;
   /// The agent stopped a short time ago, and the host has not rebooted since.
   bool has_run_recently = false;
+  /// Nothing if the previous run did not save them, as releases to 0.5.0.
+  std::optional<saved_results> results = {};
 };
 
 std::string encode_local(const service_definition& what);
 std::string encode_local(const kept_check& what);
 std::string encode_local(const kept_expiries& what);
+std::string encode_local(const saved_results& results);
 
 /// `errc::unsupported` for bytes of another version, otherwise `errc::corrupt`.
 result<service_definition> decode_local_service(std::string_view bytes);
 result<kept_check> decode_local_check(std::string_view bytes);
 result<kept_expiries> decode_local_expiries(std::string_view bytes);
+result<saved_results> decode_local_results(std::string_view bytes);
 
 } // namespace praetor::model

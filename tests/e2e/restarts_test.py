@@ -122,7 +122,7 @@ def frequent(binary):
         until("a passing instance", register, every=0.2)
 
 
-@test("a service whose token was deleted can fail, but not recover")
+@test("a service whose token was deleted can fail and recover")
 def deleted_token(binary, home):
     head = server(binary, home, "dc1")
     agent = create(head, "token", NodeIdentities=[
@@ -152,6 +152,59 @@ def deleted_token(binary, home):
             "Check": {"CheckID": "service:api", "Name": "api",
                       "ServiceID": "api", "Status": status}},
             {"X-Consul-Token": token}).status, expected, status)
+    client.put("/v1/agent/check/pass/service:api", headers=AS_ROOT)
+    until_passing(head, 1, headers=AS_ROOT)
+
+
+@test("a node check without a token recovers, also after a restart")
+def node_check(binary, home):
+    head = server(binary, home, "dc1")
+    agent = create(head, "token", NodeIdentities=[
+        {"NodeName": "worker", "Datacenter": "dc1"}])["SecretID"]
+    client = start_client(binary, home, head, acl={
+        "enabled": True, "default_policy": "deny", "tokens": {"agent": agent}},
+        check={"id": "disk", "name": "disk", "ttl": "1h"})
+    for meanwhile in lambda: None, client.restart:
+        client.put("/v1/agent/check/fail/disk", headers=AS_ROOT)
+        until("the failure", lambda: statuses(head, headers=AS_ROOT).get("disk")
+              == "critical")
+        meanwhile()
+        client.put("/v1/agent/check/pass/disk", headers=AS_ROOT)
+        until_passing(head, 1, headers=AS_ROOT)
+
+
+@test("a restart resumes what the application reported during an outage")
+def own_result(binary, home):
+    head = Node(binary, "-server", "-bootstrap", data_dir=home / "head").start()
+    client = start_client(binary, home, head, check={
+        "id": "beat", "name": "beat", "ttl": "1h"},
+        performance={"rpc_hold_timeout": "1s"})
+    client.put("/v1/agent/check/pass/beat")
+    until_passing(head, 1)
+    for report, status in ("fail", "critical"), ("pass", "passing"):
+        head.stop(signal.SIGKILL)
+        client.put(f"/v1/agent/check/{report}/beat")
+        client.stop(signal.SIGKILL)
+        head.start()
+        client.start()
+        head.until_check("beat", status)
+
+
+@test("results from before a rollback are not resumed", extended=True)
+def rollback(binary, home, released):
+    head = Node(released, "-server", "-bootstrap", data_dir=home / "s").start()
+    client = start_client(binary, home, head, check={
+        "id": "beat", "name": "beat", "ttl": "1h"})
+    for report, status, following in (("pass", "passing", released),
+                                      ("fail", "critical", binary)):
+        client.put(f"/v1/agent/check/{report}/beat")
+        head.until_check("beat", status)
+        client.stop()
+        client.binary = following
+        client.start()
+    client.put(REGISTER, {"Name": "api"})
+    until("a sync", lambda: head.get("/v1/catalog/service/api"))
+    equal(client.get("/v1/agent/checks")["beat"]["Status"], "critical")
 
 
 if __name__ == "__main__":

@@ -28,6 +28,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     auto again = model::decode_local_expiries(model::encode_local(*found));
     PRAETOR_ASSERT(again && *again == *found);
   }
+  if (auto found = model::decode_local_results(bytes)) {
+    auto again = model::decode_local_results(model::encode_local(*found));
+    PRAETOR_ASSERT(again && *again == *found);
+  }
   if (auto found = model::decode_known_members(bytes)) {
     auto again = model::decode_known_members(model::encode(*found));
     PRAETOR_ASSERT(again && *again == *found);

@@ -305,12 +305,14 @@ private:
   status all() const { return require(who_, resource::acl, access::write); }
 
   // A token that may deregister an instance with its node may also report that
-  // the instance fails. An agent does so if the instance's token is gone.
-  bool reports_own_failure(const std::string& node,
-                           const model::check& check) const {
+  // the instance fails. An agent does so if the instance's token is gone, and
+  // also reports the recovery, which removing the check would achieve too.
+  bool reports_own_status(const std::string& node,
+                          const model::check& check) const {
     auto stored = on_.catalog.check(node, check.id);
     return stored && stored->service_id == check.service_id &&
-           (check.status == model::check_status::critical ||
+           (known_.is_from_agent ||
+            check.status == model::check_status::critical ||
             (check.status == model::check_status::warning &&
              stored->status != model::check_status::critical)) &&
            writes_node(node).has_value();
@@ -318,7 +320,7 @@ private:
 
   status register_check(const model::catalog_register& of,
                         const model::check& one) const {
-    if (reports_own_failure(of.node.name, one))
+    if (reports_own_status(of.node.name, one))
       return {};
     if (auto ok = may_replace(of.node.name, one.id); !ok)
       return ok;

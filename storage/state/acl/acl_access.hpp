@@ -45,6 +45,8 @@ model::node_info visible_node(const catalog_table& catalog,
 struct known_facts {
   /// The catalogue has the node that `skip_node_update` leaves as it is.
   bool has_node = false;
+  /// The command is an agent's anti-entropy, not a request to the catalog API.
+  bool is_from_agent = false;
 };
 
 /// The outcome of a command that is not allowed, with an error for the whole or

@@ -52,6 +52,9 @@ agent::repairs repairs_of(const model::local_state& local,
   }
   for (auto& [id, one] : local.checks) {
     auto known = catalog.check(node, id);
+    if (known && known->service_id.empty() &&
+        known->status != model::check_status::passing)
+      found.failing_node_checks.push_back(id);
     if (known && is_same(one.record, *known))
       continue;
     auto shown = one.record;

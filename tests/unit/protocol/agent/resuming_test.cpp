@@ -39,11 +39,13 @@ model::service_definition web(std::vector<model::check_definition> checks) {
 
 struct restarted {
   explicit restarted(std::vector<model::check_definition> checks,
-                     bool has_run_recently = true)
+                     bool has_run_recently = true,
+                     std::optional<model::saved_results> results = {})
       : agent(rules()) {
     agent.set_tokens({"user", "agent"});
     REQUIRE(agent.set_definitions({web(std::move(checks))}, {}));
-    model::kept_local saved{.has_run_recently = has_run_recently};
+    model::kept_local saved{.has_run_recently = has_run_recently,
+                            .results = std::move(results)};
     saved.expiries.by_check = {{"unexpired", 2000}, {"expired", 500}};
     agent.restore(saved, {}, 1000);
     agent.on_leader(true);
@@ -54,6 +56,7 @@ struct restarted {
     settings chosen;
     chosen.node.name = "n";
     chosen.update_interval = 5min;
+    chosen.saves_results = true;
     return chosen;
   }
 
@@ -88,7 +91,7 @@ struct restarted {
   std::uint64_t last_number = 0;
 };
 
-TEST_CASE("a check without a result takes its status from the catalog") {
+TEST_CASE("after an upgrade, a check takes its status from the catalog") {
   restarted host({probe("a"), probe("b"), ttl("unexpired"), ttl("expired")});
   host.agent.on_status("b", "critical", "refused");
   host.read_catalog();
@@ -109,6 +112,59 @@ TEST_CASE(
   restarted host({role});
   host.read_catalog();
   CHECK(host.agent.local().services.at("web").definition.service.tags.empty());
+}
+
+std::optional<model::saved_results>
+results_after(const model::check_definition& check, const char* status) {
+  restarted earlier({check}, false);
+  earlier.agent.on_status(check.id, status, "");
+  return earlier.agent.take_output().results;
+}
+
+TEST_CASE("a check resumes the agent's own result, not that of the catalog") {
+  for (auto check : {probe("a"), ttl("unexpired")})
+    for (const auto* configured : {"", "passing"})
+      for (const std::string last : {"passing", "warning", "critical"}) {
+        check.status = configured;
+        restarted host({check}, true, results_after(check, last.c_str()));
+        CHECK((last == "passing" || host.status(check.id) == last));
+        host.read_catalog();
+        CHECK(host.status(check.id) == last);
+      }
+}
+
+TEST_CASE("a result applies only to the definition that it is from") {
+  auto check = probe("a");
+  auto results = results_after(check, "passing");
+  check.token = "rotated";
+  restarted same({check}, true, results);
+  same.read_catalog();
+  CHECK(same.status("a") == "passing");
+  check.tcp = "127.0.0.1:81";
+  restarted edited({check}, true, results);
+  edited.read_catalog();
+  CHECK(edited.status("a") == "critical");
+  restarted moved({probe("a")}, true, results);
+  auto instance = web({probe("a")});
+  instance.service.port = 81;
+  REQUIRE(moved.agent.add_service(instance, true));
+  moved.read_catalog();
+  CHECK(moved.status("a") == "critical");
+}
+
+TEST_CASE("a report is acknowledged after the write that includes it") {
+  restarted host({ttl("a"), ttl("b")}, false);
+  host.agent.on_leader(false);
+  host.agent.on_status("a", "passing", "");
+  REQUIRE(host.agent.take_output().results);
+  host.agent.on_status("b", "critical", "", 7);
+  CHECK(host.agent.take_output().empty());
+  host.agent.on_results_saved();
+  auto second = host.agent.take_output();
+  CHECK(second.answers.empty());
+  CHECK(second.results.value_or(model::saved_results{}).by_check.size() == 2);
+  host.agent.on_results_saved();
+  CHECK(host.agent.take_output().answers.size() == 1);
 }
 
 TEST_CASE("no command carries a status that a restart has assumed") {
@@ -165,7 +221,7 @@ TEST_CASE("a repeated registration keeps the status") {
   CHECK(host.status("a") == "critical");
 }
 
-TEST_CASE("the agent's token reports a failure that was denied") {
+TEST_CASE("the agent's token reports the results that were denied") {
   restarted host({probe("a"), probe("b"), probe("unrun")}, false);
   host.agent.on_status("a", "passing", "");
   host.agent.on_status("b", "critical", "refused");
@@ -173,7 +229,31 @@ TEST_CASE("the agent's token reports a failure that was denied") {
   host.agent.on_catalog({.services = {"web"}}, {});
   CHECK(host.sent().size() == 3);
   host.agent.on_denial(host.last_number);
-  CHECK(host.sent() == lines{"agent b=critical"});
+  CHECK(host.sent() == lines{"agent a=passing", "agent b=critical"});
+}
+
+TEST_CASE("the agent's token registers a node check only after a failure") {
+  restarted host({}, false);
+  auto disk = probe("disk");
+  disk.service_id.clear();
+  REQUIRE(host.agent.add_check(disk, ""));
+  auto after_denial = [&] {
+    host.sent();
+    host.agent.on_denial(host.last_number);
+    return host.sent();
+  };
+  host.agent.on_status("disk", "passing", "");
+  CHECK(after_denial().empty());
+  SUBCASE("in this run") {
+    host.agent.on_status("disk", "critical", "");
+    CHECK(after_denial() == lines{"agent disk=critical"});
+    host.agent.on_status("disk", "passing", "");
+  }
+  SUBCASE("before a restart") {
+    host.agent.on_catalog({.checks = {"disk"}, .failing_node_checks = {"disk"}},
+                          {});
+  }
+  CHECK(after_denial() == lines{"agent disk=passing"});
 }
 
 TEST_CASE("agents that find the servers together compare at different times") {
