@@ -1,6 +1,7 @@
 #include "actors/leader/session_expirer.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/leader/floor_upkeep.hpp"
 #include "actors/leader/time_limits.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/raft/leader_requests.hpp"
@@ -17,22 +18,6 @@
 
 namespace praetor::actors {
 namespace {
-
-void propose_quietly(session_expirer_ptr self, const model::command& command,
-                     const char* what, std::function<void()> then = {}) {
-  propose_as_leader(
-      self, command,
-      [what, then](const model::outcome& outcome) {
-        if (outcome.failure.code != errc::ok)
-          log::warn("agent.sessions: failed to {}: {}", what,
-                    outcome.failure.text);
-        else if (then)
-          then();
-      },
-      [what](caf::error&) {
-        log::warn("agent.sessions: failed to {}: Raft did not respond", what);
-      });
-}
 
 void disarm(session_expirer_state& state, const session_id& id) {
   auto found = state.expiries.find(id);
@@ -255,6 +240,7 @@ void on_state_update(session_expirer_ptr self, const state_update& note) {
     }
   }
   watch_ends(self, *note.state);
+  forget_replaced_instances(self);
 }
 
 // Proposes the end of an expired session, again and again until it is
@@ -425,23 +411,11 @@ void reap_tombstones(session_expirer_ptr self, const storage::state& newest) {
     reap_upto(self, *ripe);
 }
 
-// Followers count ticks too, so an election does not restart the time.
-void expire_failures(session_expirer_ptr self, const storage::state& newest) {
-  auto& indexes = self->state.floor_indexes;
-  indexes.push_back(storage::newest_index(newest));
-  if (std::ssize(indexes) <= model::floor_memory / tombstone_tick)
-    return;
-  if (self->state.leads && !floors_of(newest).overdue(indexes.front()).empty())
-    propose_quietly(self, model::floor_expire{indexes.front()},
-                    "expire the failed instances of health floors");
-  indexes.pop_front();
-}
-
 void tick(session_expirer_ptr self) {
   auto& state = self->state;
   auto newest = state.readers->state.newest();
   reap_tombstones(self, *newest);
-  expire_failures(self, *newest);
+  age_floors(self, *newest);
   auto now = state.time->now();
   std::erase_if(state.delayed, [&](auto& one) { return one.second <= now; });
   state.time->remind(self, tombstone_tick, at::tick::value);
@@ -449,12 +423,28 @@ void tick(session_expirer_ptr self) {
 
 } // namespace
 
+void propose_quietly(session_expirer_ptr self, const model::command& command,
+                     const char* what, std::function<void()> then) {
+  propose_as_leader(
+      self, command,
+      [what, then](const model::outcome& outcome) {
+        if (outcome.failure.code != errc::ok)
+          log::warn("agent.sessions: failed to {}: {}", what,
+                    outcome.failure.text);
+        else if (then)
+          then();
+      },
+      [what](caf::error&) {
+        log::warn("agent.sessions: failed to {}: Raft did not respond", what);
+      });
+}
+
 std::optional<state_update> select_for_expirer(const state_update& update) {
   static const std::string prefix = model::topic::session("");
   auto is_session = [](const auto& topic) { return topic.starts_with(prefix); };
   auto has_ttls = [](const auto& shard) { return !shard.limits().empty(); };
   if (update.changes->everything || update.reading ||
-      !update.released.empty() ||
+      !update.released.empty() || floors_of(*update.state).may_shrink() ||
       std::ranges::any_of(update.changes->topics, is_session) ||
       std::ranges::any_of(update.state->shards, has_ttls))
     return update;

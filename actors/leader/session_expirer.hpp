@@ -60,6 +60,9 @@ struct session_expirer_state {
   std::deque<modify_index> kept;
   /// The same for the last `model::floor_memory`.
   std::deque<modify_index> floor_indexes;
+  /// The floors at each tick of the last `model::floor_decay_delay`.
+  std::deque<std::shared_ptr<const storage::floor_table>> earlier_floors;
+  std::size_t shrinks_in_flight = 0;
 
   /// The time of day of the system; none: the time of `time`.
   std::function<wall_ns()> wall;
@@ -91,7 +94,11 @@ struct session_expirer_state {
 using session_expirer_ptr =
     io::pinned_ptr<session_expirer_actor, session_expirer_state>;
 
-/// The update, if it concerns sessions, locks or TTLs.
+/// Logs a failure to do `what`, and calls `then` after a success.
+void propose_quietly(session_expirer_ptr self, const model::command& command,
+                     const char* what, std::function<void()> then = {});
+
+/// The update, if it concerns sessions, locks, TTLs or floors.
 std::optional<state_update> select_for_expirer(const state_update& update);
 
 /// `last` is the index at which the log ended when the server started.

@@ -50,6 +50,8 @@ inline constexpr std::array features = {
             "auth methods and local tokens in secondary datacenters"},
     feature{"discovery-rules", "ft_dr", "discovery_rules_since",
             "PrioritizeByLocality and MinHealthyPercent in config entries"},
+    feature{"floor-decay", "ft_fd", "floor_decay_since",
+            "MinHealthyPercent forgets replaced and surplus instances"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -154,6 +154,11 @@ void fields(auto& a, T& x) {
   a.number(upto);
 }
 
+void fields(auto& a, is_a<floor_shrink> auto& x) {
+  auto& [pool, counted, upto] = x;
+  in_order(a, pool, counted, upto);
+}
+
 template <class Archive, is_a<query_put> T>
 void fields(Archive& a, T& x) {
   auto& [query, must_exist] = x;
@@ -322,6 +327,8 @@ constexpr auto command_table = [] {
       tagged<login_home_set>(56, {needs<feature_id::local_logins>, unfenced,
                                   rare_request, untimed}),
       tagged<floor_expire>(57, {needs<feature_id::discovery_rules>, unfenced,
+                                rare_request, untimed}),
+      tagged<floor_shrink>(58, {needs<feature_id::floor_decay>, unfenced,
                                 rare_request, untimed}),
   };
 }();

@@ -186,6 +186,16 @@ struct floor_expire {
   bool operator==(const floor_expire&) const = default;
 };
 
+/// Lowers the number of a service's instances, or of its sidecars, that count
+/// towards MinHealthyPercent. It forgets only critical ones that have failed
+/// since `upto` or longer, beginning with those that a floor would hold last.
+struct floor_shrink {
+  std::string pool; // as `floor_table` names it
+  std::uint64_t counted = 0;
+  modify_index upto = 0;
+  bool operator==(const floor_shrink&) const = default;
+};
+
 /// Forgets the tombstones up to the index. Listings may then report an older
 /// index for a prefix, so the leader proposes this only after a long time.
 struct reap_tombstones {
@@ -320,7 +330,7 @@ using any_command = std::variant<
     query_remove, restore_part, restore_abort, coordinate_update, acl_change,
     mesh_command, session_renew, end_overdue, keys_restore, journal_note,
     migration_command, peering_command, enrollment_command, client_limit_set,
-    reap_mesh_indexes, login_home_set, floor_expire>;
+    reap_mesh_indexes, login_home_set, floor_expire, floor_shrink>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
@@ -335,7 +345,8 @@ template <class T>
 concept server_command =
     among<T, reap_tombstones, reap_mesh_indexes, restore_part, restore_abort,
           session_renew, end_overdue, journal_note, migration_command,
-          peering_command, enrollment_command, login_home_set, floor_expire>;
+          peering_command, enrollment_command, login_home_set, floor_expire,
+          floor_shrink>;
 
 std::string encode(const command& what);
 /// Appends the same bytes.

@@ -18,6 +18,7 @@ enum class feature_id : std::uint8_t {
   viewer_policy,
   local_logins,
   discovery_rules,
+  floor_decay,
 };
 
 /// The features that all servers have. By default, none is blocked.

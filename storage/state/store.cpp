@@ -114,6 +114,9 @@ public:
   void operator()(const model::floor_expire& command) {
     expire_floors(on_, at_, command, changes_);
   }
+  void operator()(const model::floor_shrink& command) {
+    shrink_floor(on_, at_, command, changes_);
+  }
 
   void operator()(const model::autopilot_set& command) {
     using condition = model::autopilot_set::condition;

@@ -187,6 +187,20 @@ def durable_floor(binary, home):
     until_served(site, "a2 b1")
 
 
+@test("the floor forgets the instances that deploys have replaced")
+def replaced(binary, home):
+    site = populated(binary, home, "a1")
+    site.define("service-defaults", "api", MinHealthyPercent=50)
+    for number in range(1, 4):
+        site.register(f"a{number + 1}")
+        site.report("critical", f"a{number}")
+    until_served(site, "a4")
+    site.report("critical", "a4")
+    until("the floor holds", lambda: site.get("a", "health/floor/api")[
+        "Instances"] == {"Counted": 2, "Passing": 0, "Held": 1})
+    until_served(site, "a4")
+
+
 @test("an agent that leaves during an incident returns inside the floor")
 def leaving_agent(binary, home):
     site = populated(binary, home, "c1")

@@ -63,6 +63,8 @@ inline model::command random_discovery_command(prng& random,
   case 5:
     command.service->name = "other";
     return command;
+  case 6:
+    return model::floor_shrink{"iweb", 8 + random.below(16), newest};
   default:
     return command;
   }

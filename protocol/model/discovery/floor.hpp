@@ -10,6 +10,8 @@ namespace praetor::model {
 inline constexpr int floor_percent_max = 100;
 /// After so long, a failing instance no longer counts; see `floor_expire`.
 inline constexpr span floor_memory = std::chrono::minutes(10);
+/// After so long, a failure beside passing instances may be a scale-down.
+inline constexpr span floor_decay_delay = std::chrono::minutes(2);
 
 struct floor_counts {
   std::uint64_t counted = 0; // passing, or healthy until recently

@@ -121,6 +121,43 @@ std::vector<std::string> floor_table::overdue(modify_index upto) const {
   return found;
 }
 
+std::vector<model::floor_shrink>
+floor_table::replacements(const floor_table& earlier, modify_index upto) const {
+  std::vector<model::floor_shrink> commands;
+  shrinkable_.each("", [&](const std::string& name, bool) {
+    auto group = pools_.get(name);
+    auto counted = group.counts().counted;
+    // A deploy that starts instances before it stops others raises the peak.
+    auto former = earlier.pools_.get(name).peak;
+    auto target = former > 0 && group.passing >= former && !group.held.empty()
+                      ? counted - group.critical.size()
+                      : group.peak;
+    if (target < counted)
+      commands.push_back({name, target, upto});
+    return true;
+  });
+  return commands;
+}
+
+std::vector<model::floor_shrink> floor_table::decay(modify_index upto) const {
+  std::vector<model::floor_shrink> commands;
+  shrinkable_.each("", [&](const std::string& name, bool) {
+    auto group = pools_.get(name);
+    if (group.passing == 0 || group.held.empty())
+      return true;
+    std::uint64_t lasting = 0;
+    group.critical.each("", [&](const auto&, const std::string& key) {
+      lasting += failing_since_.get(key) <= upto ? 1 : 0;
+      return true;
+    });
+    if (lasting > 0)
+      commands.push_back(
+          {name, group.counts().counted - ((lasting + 1) / 2), upto});
+    return true;
+  });
+  return commands;
+}
+
 void floor_table::each_change_after(
     modify_index since,
     const std::function<bool(const service_ptr&)>& visit) const {
@@ -170,6 +207,8 @@ void floor_table::count(const std::string& key, standing health,
     ++pools_.edit(name).passing;
   else
     pools_.edit(name).waiting.put(rank_of(key), key);
+  if (health >= standing::critical)
+    pools_.edit(name).critical.put(in_reverse_order(rank_of(key)), key);
 }
 
 void floor_table::uncount(const std::string& key, modify_index at) {
@@ -187,6 +226,8 @@ void floor_table::uncount(const std::string& key, modify_index at) {
     --group.passing;
   else
     group.waiting.erase(rank_of(key));
+  if (old.health >= standing::critical)
+    group.critical.erase(in_reverse_order(rank_of(key)));
   failing_since_.erase(key);
   members_.edit(key).health = standing::uncounted;
 }
@@ -241,6 +282,14 @@ void floor_table::review(const catalog_table& catalog,
     since = 1;
   uncount(key, at);
   count(key, health, since);
+  if (before == standing::uncounted && health >= standing::critical)
+    assume_peak(floor_pool_key(*current));
+}
+
+// For members that were healthy before they were counted.
+void floor_table::assume_peak(const std::string& name) {
+  auto& group = pools_.edit(name);
+  group.peak = group.counts().counted;
 }
 
 void floor_table::set_percent(const catalog_table& catalog,
@@ -276,8 +325,10 @@ void floor_table::adopt_failures(const catalog_table& catalog,
         if (check->status == model::check_status::critical &&
             check->modified > check->created)
           since = std::max(since, check->modified);
-      if (since > 0)
+      if (since > 0) {
         count(key, standing::critical, since);
+        assume_peak(floor_pool_key(*instance));
+      }
     }
 }
 
@@ -287,6 +338,19 @@ void floor_table::expire(const model::floor_expire& command, modify_index at) {
       note_change(key, at); // the counts of its service change
     uncount(key, at);
   }
+}
+
+void floor_table::shrink(const model::floor_shrink& command, modify_index at) {
+  const auto group = pools_.get(command.pool);
+  auto counted = group.counts().counted;
+  group.critical.each("", [&](const auto&, const std::string& key) {
+    if (counted > command.counted && failing_since_.get(key) <= command.upto) {
+      note_change(key, at);
+      uncount(key, at);
+      --counted;
+    }
+    return counted > command.counted;
+  });
 }
 
 void floor_table::settle(modify_index at) {
@@ -307,6 +371,12 @@ void floor_table::settle(modify_index at) {
       set_held(group, first_in_queue(adds ? group.waiting : group.held), adds,
                at);
     }
+    group.peak = std::clamp<std::uint64_t>(
+        group.peak, counted - group.critical.size(), counted);
+    if (missing > 0 || counted > group.peak)
+      shrinkable_.put(name, true);
+    else
+      shrinkable_.erase(name);
     if (counted == 0)
       pools_.erase(name);
   }
@@ -330,6 +400,8 @@ floor_table::load(const state& from,
                  since);
     return true;
   });
+  for (const auto& name : table->unsettled_)
+    table->assume_peak(name);
   table->settle(at);
   return table->empty() ? nullptr : table;
 }

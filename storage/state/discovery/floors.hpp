@@ -4,6 +4,10 @@
 // changes with the command that changes a check, so no reader ever sees a
 // service below its floor. Snapshots store only `failing_since`; the rest
 // follows from it, the catalog and the config entries.
+//
+// Which failures stop counting is the leader's decision, which it puts into the
+// log. Servers of all releases therefore apply the same rules to other
+// commands.
 
 #include "protocol/model/discovery/floor.hpp"
 #include "storage/state/store.hpp"
@@ -26,6 +30,14 @@ public:
   std::set<std::string> holding_services() const;
   /// The keys of the failures that `model::floor_expire` would forget.
   std::vector<std::string> overdue(modify_index upto) const;
+  /// False if `replacements` and `decay` have no commands.
+  bool may_shrink() const { return !shrinkable_.empty(); }
+  /// Forgets the failures whose place other instances have taken. `earlier` is
+  /// the table of `model::floor_decay_delay` ago.
+  std::vector<model::floor_shrink> replacements(const floor_table& earlier,
+                                                modify_index upto) const;
+  /// Forgets half of the failures of each floor that holds while some pass.
+  std::vector<model::floor_shrink> decay(modify_index upto) const;
 
   /// Visits the instances that were held or released after `since`, until the
   /// visitor returns false. Changes up to `loaded_at` are unknown.
@@ -44,6 +56,7 @@ public:
   void review(const catalog_table& catalog, const model::service& instance,
               modify_index at);
   void expire(const model::floor_expire& command, modify_index at);
+  void shrink(const model::floor_shrink& command, modify_index at);
   void settle(modify_index at);
 
   // -- for snapshots ----------------------------------------------------------
@@ -72,8 +85,12 @@ private:
   /// The instances of a service, or its sidecars. Values are keys of members.
   struct pool {
     std::uint64_t passing = 0;
-    radix_tree<std::string> held;    // the first to be released comes first
-    radix_tree<std::string> waiting; // the first to be held comes first
+    radix_tree<std::string> held;     // the first to be released comes first
+    radix_tree<std::string> waiting;  // the first to be held comes first
+    radix_tree<std::string> critical; // the last to be held comes first
+    /// The most members that were healthy at the same time; at most the counted
+    /// ones. Snapshots lack it, so it must not affect how a command is applied.
+    std::uint64_t peak = 0;
 
     model::floor_counts counts() const {
       return {passing + held.size() + waiting.size(), passing, held.size()};
@@ -85,6 +102,7 @@ private:
   std::string rank_of(const std::string& key) const;
   void count(const std::string& key, standing health, modify_index since);
   void uncount(const std::string& key, modify_index at);
+  void assume_peak(const std::string& name);
   void withdraw(const std::string& key, modify_index at);
   void set_held(pool& group, const std::string& key, bool is_held,
                 modify_index at);
@@ -95,6 +113,7 @@ private:
   radix_tree<pool> pools_;          // by kind and folded service name
   radix_tree<std::string> changes_; // by index, and key of the member
   std::set<std::string> unsettled_; // keys of pools
+  radix_tree<bool> shrinkable_;     // pools that hold, or exceed their peak
   /// Of the counted members that fail, and of those that failed when they were
   /// deregistered or put into maintenance. These count again if they return.
   radix_tree<modify_index> failing_since_;

@@ -140,6 +140,14 @@ void expire_floors(state& on, modify_index at,
   step.finish(changes);
 }
 
+void shrink_floor(state& on, modify_index at,
+                  const model::floor_shrink& command,
+                  model::change_set& changes) {
+  discovery_step step(on, at);
+  step.floors().shrink(command, at);
+  step.finish(changes);
+}
+
 bool has_discovery_rules(const state& from) {
   return std::ranges::any_of(
       mesh_of(from).entry_records().values(""),

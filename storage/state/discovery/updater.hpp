@@ -22,6 +22,9 @@ private:
 void expire_floors(state& on, modify_index at,
                    const model::floor_expire& command,
                    model::change_set& changes);
+void shrink_floor(state& on, modify_index at,
+                  const model::floor_shrink& command,
+                  model::change_set& changes);
 
 /// Whether the state needs the feature `discovery-rules`.
 bool has_discovery_rules(const state& from);

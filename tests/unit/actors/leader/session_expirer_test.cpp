@@ -76,6 +76,66 @@ TEST_CASE_FIXTURE(keeper_fixture, "a floor forgets a failure in ten minutes") {
   CHECK(floor_of(raft.state(), "web").instances.counted == 1);
 }
 
+struct floor_fixture : keeper_fixture {
+  floor_fixture() {
+    raft.readers->raft.set_caught_up();
+    raft.put(tests::set_floor(50));
+  }
+
+  // Each letter is a node with one instance.
+  void report(std::string_view nodes, const char* status) {
+    for (const char node : nodes) {
+      raft.put(tests::web_on({node}, status));
+      world.pass(10ms);
+    }
+  }
+  model::floor_counts counts() {
+    return floor_of(raft.state(), "web").instances;
+  }
+};
+
+TEST_CASE_FIXTURE(floor_fixture, "a new instance replaces a failed one") {
+  report("ab", "passing");
+  model::floor_counts expected{3, 2, 0};
+  SUBCASE("with the feature") {}
+  SUBCASE("not while a server lacks the feature") {
+    raft.readers->gossip.set_allowed(model::feature_id::floor_decay, false);
+    expected = {6, 2, 1};
+  }
+  for (const std::string_view deploy : {"ca", "db", "ec", "fd"}) {
+    report(deploy.substr(0, 1), "passing");
+    report(deploy.substr(1), "critical");
+  }
+  CHECK(counts() == expected);
+}
+
+TEST_CASE_FIXTURE(floor_fixture, "a service of its former size holds nothing") {
+  raft.put(tests::set_floor(100));
+  report("ab", "passing");
+  world.pass(4min);
+  report("cd", "passing");
+  report("ab", "critical");
+  CHECK(counts() == model::floor_counts{2, 2, 0});
+  report("c", "critical");
+  CHECK(counts().held == 1);
+}
+
+TEST_CASE_FIXTURE(floor_fixture, "a floor decays only while instances pass") {
+  report("abcdefghij", "passing");
+  report("abcdefgh", "critical");
+  world.pass(2min);
+  CHECK(counts() == model::floor_counts{10, 2, 3});
+  SUBCASE("a scale-down") {
+    world.pass(3min);
+    CHECK(counts().held == 0);
+  }
+  SUBCASE("a total failure") {
+    report("ij", "critical");
+    world.pass(30min);
+    CHECK(counts() == model::floor_counts{10, 0, 5});
+  }
+}
+
 TEST_CASE_FIXTURE(keeper_fixture, "a session without a TTL has no end") {
   raft.put(create_session(one));
   raft.put(create_session(two, "0s"));

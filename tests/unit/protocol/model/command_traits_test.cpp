@@ -46,6 +46,7 @@ TEST_CASE("released commands keep their tag, fence and timer") {
   expect_row(client_limit_set{}, 54, false);
   expect_row(reap_mesh_indexes{}, 55, false);
   expect_row(floor_expire{}, 57, false);
+  expect_row(floor_shrink{}, 58, false);
   expect_row(login_home_set{}, 56, false);
 }
 
