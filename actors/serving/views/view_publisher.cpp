@@ -50,7 +50,7 @@ bool view_publisher::revalidate(fetch& pending) const {
   bool is_current = pending.tokens.size() == 1 || pending.scope;
   for (auto& [secret, stamp] : pending.tokens) {
     auto previous = std::exchange(stamp, view_stamp(with_, secret));
-    // A token that expires loses its scope before its stamp changes.
+    // A token that gets a rate limit loses its scope, but not its stamp.
     is_current = is_current && stamp == previous &&
                  (!pending.query || shareable_scope(with_, *pending.query,
                                                     secret) == pending.scope);

@@ -17,31 +17,13 @@ model::acl_token_ptr stored_token(const storage::acl_table& acl,
   return acl.token_of_secret(secret.empty() ? model::anonymous_secret : secret);
 }
 
-// Changes with the token, its roles and its policies. Resolving the rules would
-// be too slow to repeat for every subscription after every ACL write.
+// A restore can bring other data with the same indexes.
 std::string rights_stamp(const serving_parts& with, const std::string& secret) {
   if (!with.access)
     return std::string(view_protocol::no_acls);
   auto newest = with.readers->newest();
-  auto& acl = newest->acl;
-  auto versions = std::to_string(newest->restored);
-  auto add = [&](const auto& record) {
-    versions += ' ' + std::to_string(record ? record->modified : 0);
-  };
-  auto add_with_policies = [&](const auto& holder) {
-    add(holder);
-    if (holder)
-      for (auto& id : holder->grants.policies)
-        add(acl.policy(id));
-  };
-  if (!with.access->is_known_here(secret)) {
-    versions += ' ' + std::to_string(with.access->told_rules_hash(secret));
-  } else if (auto token = stored_token(acl, secret)) {
-    add_with_policies(token);
-    for (auto& id : token->roles)
-      add_with_policies(acl.role(id));
-  }
-  return std::to_string(std::hash<std::string>()(versions));
+  auto grant = with.access->grant_of(secret, *newest).value_or(token_grant{});
+  return std::to_string(grant.rights + newest->restored);
 }
 
 std::string_view replica_condition(const serving_parts& with) {
