@@ -8,8 +8,10 @@
 #include "actors/serving/oidc_logins.hpp"
 #include "http/auth/method_config.hpp"
 #include "http/grpc/calls.hpp"
+#include "http/pattern.hpp"
 #include "http/records/acl/render_acl.hpp"
 #include "protocol/base/errors.hpp"
+#include "storage/state/acl/unknown_claims.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -87,9 +89,18 @@ login_write(const open_request& to, const serving_parts& with,
   auto datacenter = to.acl_datacenter();
   if (datacenter.empty())
     datacenter = with.node_context->datacenter;
+  storage::login_scope scope{.datacenters = {datacenter},
+                             .allows_by_default =
+                                 !with.access ||
+                                 with.access->rules().allows_by_default,
+                             .compile = http::compile_pattern};
+  if (method.token_locality == "global")
+    std::ranges::copy(*with.readers->source().gossip.datacenters(),
+                      std::back_inserter(scope.datacenters));
+  const auto rules = without_undecided_rules(
+      newest->acl, newest->acl.rules_of(method.name), identity, scope);
   auto write =
-      http::accept_login(login, method, newest->acl.rules_of(method.name),
-                         identity, datacenter, pretty);
+      http::accept_login(login, method, rules, identity, datacenter, pretty);
   if (!write)
     return write;
   // Binding rules may name policies that do not exist.

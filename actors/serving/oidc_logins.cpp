@@ -77,6 +77,19 @@ private:
     return login;
   }
 
+  // A mix-up needs a second provider, and Consul's clients send no Issuer.
+  bool has_other_provider() const {
+    auto newest = with_->readers->newest();
+    return std::ranges::any_of(
+        newest->acl.all(model::acl_kind::auth_method).auth_methods,
+        [&](const auto& method) {
+          if (method->type != model::oidc_method_type)
+            return false;
+          const auto other = http::read_oidc_settings(method->config_json);
+          return !other || other->jwt.url != settings_.jwt.url;
+        });
+  }
+
   // An empty cause reports success.
   void report(const char* stage, const std::string& cause) const {
     auto& jobs = with_->readers->source().jobs;
@@ -100,11 +113,12 @@ private:
     if (!request_.oidc->is_callback)
       return respond_with_url(*provider);
     if (provider->sends_issuer && request_.oidc->issuer.empty() &&
-        !settings_.allows_missing_issuer)
+        !settings_.allows_missing_issuer && has_other_provider())
       return refuse(to_,
                     permission_denied(
                         "the callback has no Issuer, although the provider "
-                        "announces the iss parameter (RFC 9207); for a client "
+                        "announces the iss parameter (RFC 9207) and another "
+                        "auth method has another provider; for a client "
                         "that cannot pass it on, set OIDCAllowMissingIssuer"));
     auto exchange = std::make_shared<http::oidc_exchange>(
         settings_, *std::move(provider), login_, request_.oidc->code,

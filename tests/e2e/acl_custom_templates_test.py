@@ -83,6 +83,7 @@ def stored_overlap(binary, home, released):
         return "does not isolate" in node.cli("doctor", f"-token={ROOT}").out
 
     until("a finding", is_reported)
+    put_template(node, OVERLAPPING).ok()
     equal(writable(node, token), GRANTED)
     put_template(node).ok()
     until("no finding", lambda: not is_reported())

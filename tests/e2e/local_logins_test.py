@@ -177,8 +177,11 @@ def shared(binary, home):
     east, west = Issuer(home, "east"), Issuer(home, "west")
     primary = server(binary, home, "dc1")
     secondary = secondary_of(primary, home)
-    for _ in range(2):
-        add_method(secondary, method(east)).ok()
+    for issuer in west, east:
+        add_method(secondary, method(issuer)).ok()
+        new_login(secondary, issuer)
+    new_login(primary, east)
+    add_method(secondary, method(east)).ok()
     equal(add_method(secondary, method(west)).status, 409)
     earlier = new_login(secondary, east)
     secondary.define("zz.json", {"acl": REPLICA})

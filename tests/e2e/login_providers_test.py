@@ -3,6 +3,7 @@
 
 import time
 
+from acl_setup import ACL
 from jwt_issuer import AS_ROOT, add_method, login, start_with_acls
 from node import check, contains, equal, main, test
 from oidc_mock import Handler, Provider, callback
@@ -68,6 +69,34 @@ def withheld(binary, home):
         callback(node, provider.authorize(node, **reference)).ok()
 
 
+@test("a withheld claim skips the rules that could only add permissions")
+def skipped_rules(binary, home):
+    node = start_with_acls(binary, settings={"acl": ACL})
+
+    def put(path, **record):
+        return node.http("PUT", f"/v1/acl/{path}", record, AS_ROOT).ok().json()
+
+    with Provider(home) as provider:
+        put("auth-method", **jwt_method(provider))
+        token = provider.issuer.token(iss=provider.url, hasgroups=True)
+        put("policy", Name="all", Rules='key_prefix "a" { policy = "write" }')
+        team = put("policy", Name="team")["ID"]
+        put("role", Name="team", Policies=[{"ID": team}])
+        put("binding-rule", AuthMethod="jobs", BindType="role", BindName="team",
+            Selector="team in list.groups")
+        contains(login(node, "jobs", token).text, "which is unknown")
+        put("binding-rule", AuthMethod="jobs", BindType="policy",
+            BindName="all")
+        for rules, status in (('acl = "write"', 200),
+                              ('key_prefix "" { policy = "read" }', 200),
+                              ('key_prefix "a" { policy = "deny" }', 403),
+                              ('key "ab" { policy = "read" }', 403)):
+            put(f"policy/{team}", Name="team", Rules=rules)
+            response = login(node, "jobs", token)
+            equal(response.status, status, rules)
+            check('"team"' not in response.text, "the role was granted")
+
+
 @test("a provider's clock may be ahead, and rejections name their cause")
 def causes(binary, home):
     node, now = start_with_acls(binary), int(time.time())
@@ -89,13 +118,19 @@ def causes(binary, home):
         expect(both_logins(node, provider), "not in JWTSupportedAlgs (RS256)")
 
 
-@test("a callback needs the issuer if the provider announces it")
+@test("a callback needs an announced issuer only beside a second provider")
 def issuer(binary, home):
     node, path = start_with_acls(binary), "/.well-known/openid-configuration"
-    with Provider(home) as provider:
+    (home / "other").mkdir()
+    with Provider(home) as provider, Provider(home / "other") as other:
         provider.overrides[path] = 200, provider.serve(path, {})[1] | {
             "authorization_response_iss_parameter_supported": True}
         provider.install(node)
+        add_method(node, provider.method() | {"Name": "same"}).ok()
+        add_method(node, jwt_method(other)).ok()
+        provider.sign_in(node)
+        add_method(node, other.method() | {"Name": "other"}).ok()
+        provider.paths.clear()
         body = provider.authorize(node)
         contains(callback(node, body).text, "RFC 9207")
         check("/token" not in provider.paths, "the code was sent")

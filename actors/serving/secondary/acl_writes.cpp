@@ -69,9 +69,24 @@ bool changes_global_method(const model::acl_change& change,
   return method && method->token_locality == "global";
 }
 
-// Installers create an auth method of the same name in every datacenter.
-bool recreates_auth_method(const http::write_action& write,
-                           const storage::acl_table& table) {
+bool has_logins_outside(const storage::acl_table& table,
+                        const std::string& method,
+                        const std::string& datacenter) {
+  bool is_found = false;
+  table.tokens().each("", [&](const auto& /*key*/, const auto& token) {
+    is_found = model::equal_folded(token->auth_method, method) &&
+               token->datacenter != datacenter;
+    return !is_found;
+  });
+  return is_found;
+}
+
+// Installers create an auth method of the same name in every datacenter, which
+// would lock out the workloads of another. Scripts also create their own method
+// again in order to change it.
+bool replaces_foreign_method(const http::write_action& write,
+                             const storage::acl_table& table,
+                             const std::string& datacenter) {
   const auto* put = std::get_if<model::acl_auth_method_put>(
       &std::get<model::acl_change>(write.command).what);
   if (put == nullptr || !write.origin ||
@@ -80,7 +95,8 @@ bool recreates_auth_method(const http::write_action& write,
   auto stored = table.auth_method(put->method.name);
   return stored && stored->config_json != put->method.config_json &&
          stored->config_json !=
-             http::without_oidc_settings(put->method.config_json);
+             http::without_oidc_settings(put->method.config_json) &&
+         has_logins_outside(table, stored->name, datacenter);
 }
 
 struct secondary_acl_write {
@@ -164,7 +180,7 @@ void prepare_federated_write(
   const auto& change = std::get<model::acl_change>(write->command);
   auto newest = with.readers->newest().shared();
   if (!to.acl_datacenter().empty() &&
-      recreates_auth_method(*write, newest->acl))
+      replaces_foreign_method(*write, newest->acl, to.acl_datacenter()))
     return to.answer(http::error_reply(
         409, "the primary datacenter has an auth method of this name, which "
              "this datacenter shares: update that one, or choose another name. "

@@ -85,9 +85,11 @@ status prepare_template_put(model::acl_policy_put& put,
     return parsed.failure();
   if (auto ok = model::check_new_rules(record.rules); !ok)
     return ok;
-  if (auto ok = parsed->check_isolation(); !ok)
-    return ok;
   auto stored = table.custom_template(name);
+  // Repeating the rules that an earlier release has accepted grants nothing.
+  if (!stored || stored->rules != record.rules)
+    if (auto ok = parsed->check_isolation(); !ok)
+      return ok;
   put.must_exist = put.must_exist && stored;
   if (!stored)
     return {};

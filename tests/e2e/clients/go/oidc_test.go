@@ -52,7 +52,6 @@ func TestOIDC(t *testing.T) {
 	for _, name := range []string{"praetor", "post", "signed"} {
 		config.OIDCClientID = name
 		rendered := config.RenderToConfig()
-		rendered["OIDCAllowMissingIssuer"] = true
 		if name == "signed" {
 			key := map[string]string{"PemKey": os.Getenv("OIDC_KEY")}
 			rendered["OIDCClientAssertion"] = map[string]any{"PrivateKey": key}
