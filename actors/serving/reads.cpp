@@ -226,6 +226,10 @@ void execute(const open_request& to, const serving_parts& with,
           return install_archive(
               to, with,
               {archive, stamp_of(to, with, asked.options.token), asked.step});
+        // Unlike a read, it may be older than what this server has served.
+        if (allows_stale && with.readers->newest().shared()->applied > 0 &&
+            !with.readers->source().raft.current_leadership()->leader_known)
+          return send_archive(to, with, asked);
         when_fresh(to, with, asked.options,
                    [=, &with] { send_archive(to, with, asked); });
       },

@@ -85,6 +85,7 @@ def restart(binary, home):
     (server.data_dir / "raft" / "commit_index").unlink()  # a power failure
     start_without_quorum(server)
     check_refusal(server)
+    server.cli("snapshot", "save", "-stale", str(home / "older.snap")).ok()
     equal(server.http("POST", "/v1/agent/connect/authorize", {
         "Target": "db",
         "ClientCertURI": "spiffe://a.consul/ns/default/dc/dc1/svc/web",
@@ -111,6 +112,8 @@ def peers(binary, home):
     peer_list = server.get("/v1/operator/raft/configuration?stale",
                            headers={"X-Consul-Token": "root"})
     equal(len(peer_list["Servers"]), 3)
+    server.http("GET", "/v1/snapshot?stale&token=root").ok()
+    equal(server.http("GET", "/v1/snapshot?stale").status, 403)
 
 
 @test("a client agent does not go back with a server that is behind")
