@@ -431,12 +431,23 @@ result<cluster_facts> gather(const api_reader& api, bool is_client_owner) {
 }
 
 std::string to_json(const std::vector<health::finding>& found) {
+  auto encode = [](const health::finding& finding) {
+    return json::object{{"Level", to_text(finding.level)},
+                        {"Check", finding.check},
+                        {"What", finding.what},
+                        {"Advice", finding.advice}};
+  };
+  std::multimap<health::severity, json::object> by_level;
+  for (const auto& cause : found)
+    by_level.emplace(cause.level, encode(cause));
+  // Scripts select findings by their check, so merging must not remove one.
+  for (const auto& cause : found)
+    for (const auto& effect : cause.effects)
+      by_level.emplace(effect.level, encode(effect))->second["Cause"] =
+          cause.check;
   json::array all;
-  for (const auto& one : found)
-    all.push_back({{"Level", to_text(one.level)},
-                   {"Check", one.check},
-                   {"What", one.what},
-                   {"Advice", one.advice}});
+  for (auto& [level, finding] : by_level)
+    all.push_back(std::move(finding));
   return indented(all, "    ");
 }
 

@@ -112,7 +112,8 @@ function problems_of(view) {
   // Without a leader, `lost_quorum` says the same and names the servers.
   // The grouped failures in `data` are more recent than doctor's copy.
   const repeated = ['services', 'nodes', ...quorum.is_lost ? ['quorum', 'servers'] : []];
-  const findings = (view.doctor?.findings || []).filter(({ Check }) => !repeated.includes(Check));
+  const findings = (view.doctor?.findings || [])
+    .filter(({ Check, Cause }) => !Cause && !repeated.includes(Check));
   return [
     quorum.is_lost && lost_quorum(view),
     ...data?.report ? grouped_failures(data.report) : [],

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
+#include <utility>
 
 namespace praetor::health {
 namespace consequence_rules {
@@ -111,6 +113,19 @@ void absorb(finding& cause, const finding& effect, remainder retains) {
     append(cause.advice, effect.advice);
 }
 
+// Scripts take the address of a silent server from this text. The cause has its
+// name.
+finding with_server_address(finding effect, const cluster_facts& facts) {
+  if (effect.check != "servers")
+    return effect;
+  for (const auto& member : facts.members)
+    if (const auto subject = "Server " + member.name + " ";
+        member.is_server && effect.what.starts_with(subject))
+      effect.what.replace(0, subject.size(),
+                          "Server " + member.server_address + " ");
+  return effect;
+}
+
 } // namespace
 } // namespace consequence_rules
 
@@ -135,6 +150,9 @@ void merge_consequences(const cluster_facts& facts,
         continue;
       }
       absorb(*cause, *effect, by.retains);
+      std::ranges::move(std::exchange(effect->effects, {}),
+                        std::back_inserter(cause->effects));
+      cause->effects.push_back(with_server_address(std::move(*effect), facts));
       effect = findings.erase(effect);
     }
 }

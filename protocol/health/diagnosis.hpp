@@ -153,6 +153,8 @@ struct finding {
   /// What it is about, for `merge_consequences`. Service names are lower case.
   std::vector<std::string> hosts = {};
   std::vector<std::string> services = {};
+  /// The findings that were merged into this one.
+  std::vector<finding> effects = {};
   friend bool operator==(const finding&, const finding&) = default;
 };
 

@@ -19,10 +19,12 @@ from xds_stream import LISTENER, UNAUTHENTICATED, Stream
 
 
 def report(node, *flags):
-    """The text of doctor's findings, by check."""
+    """The text of doctor's findings, by check, without merged effects."""
     command = node.as_owner if isinstance(node, Host) else node.cli
     texts = {}
     for item in json.loads(command("doctor", "-format=json", *flags).out):
+        if "Cause" in item:
+            continue
         texts[item["Check"]] = (
             texts.get(item["Check"], "")
             + "{Level}: {What} -> {Advice}\n".format(**item))

@@ -51,7 +51,13 @@ def lost_server(binary, home):
     code, said = until_found(
         client, f"error quorum: Unhealthy servers: {name}. If one more server "
         f"fails, the cluster loses quorum. Server {name} does not respond")
-    equal((code, len(said)), (2, 1), f"the exit code and the size of {said}")
+    equal(code, 2, "exit code")
+    contains(said, f"warning members: Failed members: {name}.")
+    contains(str(said), f"servers: Server {lost.address}:8300 does not respond")
+    causes = {finding["Check"]: finding.get("Cause")
+              for finding in client.get("/v1/agent/doctor")}
+    equal((causes["quorum"], causes["members"]), (None, "quorum"))
+    check("Failed members" not in client.cli("doctor").out, "a duplicate")
     last, other = all.others(lost)
     other.kill()
     until_found(last, "error quorum: The cluster has no leader")
