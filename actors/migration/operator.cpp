@@ -45,6 +45,7 @@ struct migration_order {
   /// For `finish`: the record that it has checked, and what it has saved.
   std::shared_ptr<const model::migration> finished;
   std::string losses;
+  std::string join_warning; // for `start`
 
   void reject(const error& failure) {
     bool is_refused =
@@ -84,6 +85,7 @@ private:
   on_failure as_error(const error_handler& handler);
 
   void execute(const order_ptr& order);
+  void start(const order_ptr& order);
   void move_home(const order_ptr& order);
   error_handler if_synced(const order_ptr& order, const next_step& then) const;
   void finish(const order_ptr& order);
@@ -218,7 +220,7 @@ void migration_operator::execute(const order_ptr& order) {
       return order->reject(command.failure());
     return check_start_preconditions(
         self_, context_, order->action,
-        if_ok(order, [this, order] { propose(order); }));
+        if_ok(order, [this, order] { start(order); }));
   }
   if (!mirror_)
     return order->reject(storage::no_migration());
@@ -231,6 +233,19 @@ void migration_operator::execute(const order_ptr& order) {
   if (wanted == verb::sync_catalog)
     return ask_bridge(mirror_, at::sync::value, acknowledge);
   move_home(order);
+}
+
+// An obstacle is no error, because hosts can get new settings as they move.
+void migration_operator::start(const order_ptr& order) {
+  if (order->action.force || context_.record())
+    return propose(order);
+  find_join_obstacle(self_, context_, *order->action.consul,
+                     [this, order](const error& obstacle) {
+                       order->join_warning = obstacle.text;
+                       if (obstacle.code != errc::ok)
+                         log::warn("agent.server.migration: {}", obstacle.text);
+                       propose(order);
+                     });
 }
 
 migration_operator::error_handler
@@ -304,15 +319,6 @@ migration_operator::plan(const migration_order& order) const {
       return fail(errc::conflict,
                   "a migration needs the feature current-api, which is not "
                   "enabled yet; see 'praetor operator features'");
-    if (!newest->migration && !action.force &&
-        context_.config->tls.enrollment.is_applied)
-      return fail(
-          errc::conflict,
-          "Consul's hosts cannot join enrolled servers, which manage "
-          "their own CA and gossip key; start servers with Consul's "
-          "settings instead of 'praetor cluster init', and run 'praetor "
-          "cluster adopt' after the migration, or use -force if you will "
-          "enroll every host with an empty data directory");
     return storage::plan_start(*newest, *action.consul, action.force);
   }
   if (!newest->migration)
@@ -375,10 +381,13 @@ void migration_operator::on_committed(const order_ptr& order) {
 void migration_operator::respond(const order_ptr& order) const {
   auto record = context_.record();
   bool pretty = order->action.pretty;
+  auto progress = *context_.progress;
+  if (!order->join_warning.empty())
+    progress.setting_differences.push_back(order->join_warning);
   order->promise.deliver(
-      record ? http::render_migration({*record, *context_.progress,
-                                       bridge_started_, context_.loop->now()},
-                                      pretty)
+      record ? http::render_migration(
+                   {*record, progress, bridge_started_, context_.loop->now()},
+                   pretty)
              : http::render_no_migration(order->finished.get(), order->losses,
                                          pretty));
 }

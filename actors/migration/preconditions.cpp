@@ -33,6 +33,7 @@ struct consul_probes {
   model::consul_connection consul;
   precondition_handler done;
   std::vector<consul_probe> probes;
+  const char* error_prefix = "failed to use ";
 
   void run(std::size_t next = 0) const {
     if (next == probes.size())
@@ -61,7 +62,7 @@ struct consul_probes {
     else if (!probe.is_optional)
       checked = bad_input(response.error_text());
     if (!checked)
-      return done(bad_input("failed to use " + probe.address + ": " +
+      return done(bad_input(error_prefix + probe.address + ": " +
                             checked.failure().text));
     run(position + 1);
   }
@@ -153,7 +154,7 @@ void add_join_probes(consul_probes& all, const agent_config& config) {
           return ok ? result<bool>(true) : ok.failure();
         },
         [=, worker = worker](const result<bool>& ok) {
-          done(ok ? failure : named("failed to use " + address, ok.failure()));
+          done(ok ? failure : named("Consul at " + address, ok.failure()));
         });
   };
 }
@@ -201,8 +202,23 @@ void check_start_preconditions(caf::scheduled_actor* self,
              ? "/v1/acl/policies"
              : std::string("/v1/catalog/node/") + model::consul_fence_name,
          check_no_fence});
-    add_join_probes(all, *context.current_config());
   }
+  all.run();
+}
+
+void find_join_obstacle(caf::scheduled_actor* self,
+                        const migration_server_context& context,
+                        const model::consul_connection& consul,
+                        const precondition_handler& done) {
+  if (context.config->tls.enrollment.is_applied)
+    return done(bad_input(
+        "Consul's hosts cannot join enrolled servers, which manage their own "
+        "CA and gossip key; enroll every host with an empty data directory, or "
+        "run 'praetor migrate finish' and start servers with Consul's "
+        "settings instead of 'praetor cluster init'"));
+  consul_probes all{self, context.consul, consul, done, {}};
+  all.error_prefix = "Consul at ";
+  add_join_probes(all, *context.current_config());
   all.run();
 }
 

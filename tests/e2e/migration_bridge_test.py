@@ -230,9 +230,10 @@ def enrolled_host(binary, home):
     server = Host(binary, "enrolled").start()
     token = server.new_token()["Token"]
     local = f"-data-dir={server.data_dir}"
-    server.cli("migrate", "start", "-force", local,
-               f"-consul-token={CONSUL_TOKEN}",
-               f"{consul.address}:{HTTP_PORT}", seconds=SLOW).ok()
+    started = server.cli("migrate", "start", local,
+                         f"-consul-token={CONSUL_TOKEN}",
+                         f"{consul.address}:{HTTP_PORT}", seconds=SLOW).ok()
+    contains(started.out, "cannot join enrolled servers")
     Host(binary, "web", token=token).start()
     until("the cut-over", lambda: server.cli(
         "migrate", "cutover", local, seconds=SLOW).code == 0, SLOW, every=1)

@@ -4,12 +4,11 @@
 import os
 
 from cluster import certificates
-from enrolled import Host
 from migrating import GOSSIP_KEY, Migration
 from node import Node, Skipped, check, contains, equal, main, run, test, until
 
 
-@test("migrate start rejects servers that Consul's hosts cannot join")
+@test("migrate start warns of servers that Consul's hosts cannot join")
 def unjoinable(binary, home):
     tls = certificates(binary, home / "ours")["server"]
     foreign = certificates(binary, home / "theirs")["server"]
@@ -24,14 +23,13 @@ def unjoinable(binary, home):
             "has not signed": key | foreign}.items():
         server = Node(binary, "-server", "-bootstrap", "-node=new",
                       config=config, data_dir=home / cause).start()
-        errors = server.cli("migrate", "start", address).err
-        contains(errors, cause)
-        check(GOSSIP_KEY not in errors, errors)
+        output = server.cli("migrate", "start", address).ok().out
+        contains(output, cause)
+        check(GOSSIP_KEY not in output, output)
+        server.cli("migrate", "finish").ok()
         server.kill()
-    enrolled = Host(binary, "enrolled").start()
-    contains(enrolled.as_owner("migrate", "start", address).err,
-             "cannot join enrolled servers")
-    sides.start()
+    check("not join" not in sides.migrate("start", address).ok().out,
+          "a warning about matching servers")
 
 
 @test("a moved host rejoins until its retry_join is changed")

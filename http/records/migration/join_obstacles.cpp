@@ -12,8 +12,8 @@ namespace praetor::http {
 error join_obstacle(const std::string& cause) {
   return bad_input("its hosts could not join praetor's servers, because " +
                    cause +
-                   "; correct the servers' configuration, or use "
-                   "-force if you will reconfigure every host");
+                   "; correct the servers' configuration, or "
+                   "reconfigure every host when you move it");
 }
 
 status check_join_security(const join_requirements& own,
