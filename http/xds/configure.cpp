@@ -45,15 +45,10 @@ std::optional<escape_hatch> plan::hatch(const settings& in, const char* key,
   return {};
 }
 
-result<configuration> configure_proxy(mesh& all, const std::string& id) {
-  if (auto* proxy = all.registration(id))
-    return configure_proxy(all, *proxy);
-  all.trust(); // starts the query early
-  return not_available_yet();
-}
+namespace {
 
-result<configuration> configure_proxy(mesh& all,
-                                      const proxy_registration& proxy) {
+result<configuration> plan_proxy(mesh& all, const proxy_registration& proxy,
+                                 bool has_agent) {
   auto* trust = all.trust();
   auto& kind = proxy.instance.kind;
   auto* planner = kind == "connect-proxy"         ? plan_sidecar
@@ -79,6 +74,7 @@ result<configuration> configure_proxy(mesh& all,
   plan made{all, proxy, service,
             effective_settings(proxy.own, all.service_settings(service),
                                all.global_settings())};
+  made.has_agent = has_agent;
   made.safeguards = read_safeguards(all.mesh_entry(), made.own);
   made.out.proof = identity_question(service);
   add_roots(made, *trust);
@@ -94,6 +90,20 @@ result<configuration> configure_proxy(mesh& all,
   if (!made.own.extensions.empty()) // they may edit endpoints
     made.out.sources.clear();
   return std::move(made.out);
+}
+
+} // namespace
+
+result<configuration> configure_proxy(mesh& all, const std::string& id) {
+  if (auto* proxy = all.registration(id))
+    return plan_proxy(all, *proxy, true);
+  all.trust(); // starts the query early
+  return not_available_yet();
+}
+
+result<configuration> configure_proxy(mesh& all,
+                                      const proxy_registration& proxy) {
+  return plan_proxy(all, proxy, false);
 }
 
 } // namespace praetor::http::xds

@@ -174,6 +174,24 @@ void add_outbound(plan& to, const model::upstream& definition) {
         mode ? *mode : 0);
 }
 
+void add_telemetry_listeners(plan& to) {
+  const auto& id = to.registration.instance.id;
+  const auto socket = telemetry_socket(to.own.config, id);
+  if (socket.empty())
+    return;
+  to.out.is_instance_specific = true;
+  auto listen_at = [&](const std::string& path) {
+    add_outbound(to, {.destination_name = "consul-telemetry-collector",
+                      .local_bind_socket_path = path,
+                      .config = {R"({"protocol":"grpc"})"}});
+  };
+  listen_at(socket);
+  // Bootstraps from `connect envoy` of 0.4.0 have this name.
+  if (to.has_agent)
+    listen_at(to.own.config.text("envoy_telemetry_collector_bind_socket_dir") +
+              "/" + short_digest(id) + ".sock");
+}
+
 } // namespace
 
 message add_upstream(plan& to, const upstream& target) {
@@ -206,14 +224,7 @@ void plan_sidecar(plan& to) {
   add_exposed_paths(to);
   if (auto& fault = to.safeguards.outbound_fault; !fault.empty())
     return to.fail_closed(fault, "all upstreams are disabled");
-  if (auto socket =
-          telemetry_socket(to.own.config, to.registration.instance.id);
-      !socket.empty()) {
-    to.out.is_instance_specific = true;
-    add_outbound(to, {.destination_name = "consul-telemetry-collector",
-                      .local_bind_socket_path = socket,
-                      .config = {R"({"protocol":"grpc"})"}});
-  }
+  add_telemetry_listeners(to);
   // Declared upstreams come last, so that their settings of a cluster prevail.
   if (is_transparent(to))
     add_outbound_listener(to);
