@@ -33,7 +33,7 @@ constexpr watch_timing configured_watch_timing{.poll_interval = watch_retry,
 
 std::string target_of(const watch_runner_state& state) {
   auto& watch = state.parts->watch;
-  auto question = http::question_of(watch.what);
+  auto question = state.target.question(watch.what);
   auto& query = question.query;
   if (!watch.datacenter.empty())
     query.emplace_back("dc", watch.datacenter);
@@ -70,6 +70,8 @@ void ask_after(watch_runner_ptr self, span pause) {
 void on_watch_response(watch_runner_ptr self,
                        const http::api_response& response) {
   auto& state = self->state;
+  if (state.target.must_repeat(state.parts->watch.what, response))
+    return ask(self);
   auto data = http::read_watch_data(state.parts->watch.what, response);
   if (!data)
     return ask_after(self, state.query->on_failure(data.failure()));

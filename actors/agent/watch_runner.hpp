@@ -53,6 +53,7 @@ struct watch_runner_state {
   std::shared_ptr<watch_runner_parts> parts;
   own_api api{watch_answer_bytes_max};
   std::optional<query_watch> query;
+  http::watch_target target;
   http::watch_changes changes;
   praetor::io::probe handler;
   timer_id timer;

@@ -81,14 +81,18 @@ std::string fault_of(const watch_options& w) {
 
 /// Blocks until the data is newer than `index`, unless that is 0.
 api_response query_watched(const client::client& api, const watch_options& w,
-                           modify_index index) {
-  auto question = question_of(w);
-  auto asked = api.read(std::move(question.path));
-  for (auto& one : question.query)
-    asked.query.push_back(std::move(one));
-  asked.stop = &stop_requested();
-  asked.add_if(index != 0, "index", std::to_string(index));
-  return client::to_api_response(api.call(asked));
+                           watch_target& target, modify_index index) {
+  while (true) {
+    auto question = target.question(w);
+    auto asked = api.read(std::move(question.path));
+    for (auto& one : question.query)
+      asked.query.push_back(std::move(one));
+    asked.stop = &stop_requested();
+    asked.add_if(index != 0, "index", std::to_string(index));
+    auto response = client::to_api_response(api.call(asked));
+    if (!target.must_repeat(w, response))
+      return response;
+  }
 }
 
 int run_child(call& c, const child_options& how, const std::string& input,
@@ -111,9 +115,10 @@ int follow(call& c, client::client& api, const watch_options& w,
     if (job.failures > 0)
       c.refuse(job.name + ": " + job.last_error.text);
   });
+  watch_target target;
   watch_changes changes;
   while (!stop_requested()) {
-    auto response = query_watched(api, w, watch.index());
+    auto response = query_watched(api, w, target, watch.index());
     if (stop_requested())
       return 0;
     auto data = read_watch_data(w, response);
@@ -155,7 +160,8 @@ int watch(call& c) {
   if (auto there = api->call_ok({.path = "/v1/agent/self"}); !there)
     return c.refuse("Error querying Consul agent", there);
   if (c.arguments().empty()) {
-    auto now = read_watch_data(w, query_watched(*api, w, 0));
+    watch_target target;
+    auto now = read_watch_data(w, query_watched(*api, w, target, 0));
     if (!now)
       return c.refuse("Error querying Consul agent", now);
     return c.say(indented(*now, "    "));

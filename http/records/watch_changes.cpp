@@ -10,6 +10,23 @@
 
 namespace praetor::http {
 
+watch_question watch_target::question(watch_query watch) const {
+  if (keeps_slash_)
+    (watch.type == "key" ? watch.key : watch.prefix).insert(0, 1, '/');
+  return question_of(watch);
+}
+
+bool watch_target::must_repeat(const watch_query& watch,
+                               const api_response& response) {
+  is_decided_ |= response.is_ok() || (!watch.key.starts_with('/') &&
+                                      !watch.prefix.starts_with('/'));
+  if (is_decided_ || (response.status != 403 && response.status != 404))
+    return false;
+  is_decided_ = keeps_slash_;
+  keeps_slash_ = !keeps_slash_;
+  return true;
+}
+
 std::optional<std::string> watch_changes::next(const watch_query& watch,
                                                const boost::json::value& data) {
   if (watch.type == "event")

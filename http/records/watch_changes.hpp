@@ -10,6 +10,19 @@
 
 namespace praetor::http {
 
+/// A watch ignores the leading slash of its key or prefix, as in Consul, unless
+/// only the name with the slash has data when the watch starts.
+class watch_target {
+public:
+  watch_question question(watch_query watch) const;
+  /// True if the caller must discard the response and send `question` again.
+  bool must_repeat(const watch_query& watch, const api_response& response);
+
+private:
+  bool keeps_slash_ = false;
+  bool is_decided_ = false;
+};
+
 class watch_changes {
 public:
   /// Takes the result of `read_watch_data`. Returns the input of the handler as

@@ -228,5 +228,22 @@ def client_agent(binary, home):
     until("a run", lambda: any(text64("bar") in one for one in lines(out)))
 
 
+@test("a watch keeps a leading slash if only that key exists")
+def leading_slash(binary, home):
+    node = Node(binary).start()
+    node.put("/v1/kv/%2Fa?literal", "1")
+    for flags in ("-type=key", "-key=/a"), ("-type=keyprefix", "-prefix=/a"):
+        contains(node.cli("watch", *flags).ok().out, '"/a"')
+    node.define("watches", {"watches": [
+        {"type": "key", "key": f"/{name}", "args": script(home / name)}
+        for name in "ab"]})
+    node.cli("reload").ok()
+    until("the first runs", lambda: lines(home / "a") and lines(home / "b"))
+    for key in "%2Fa", "b":
+        node.put(f"/v1/kv/{key}?literal", "2")
+    until("both changes", lambda: all(
+        text64("2") in str(lines(home / name)) for name in "ab"))
+
+
 if __name__ == "__main__":
     main()
