@@ -14,6 +14,8 @@ struct fake_checker {
   model::rights rights = {};
   std::uint64_t cursor = 0;
   std::map<run_id, std::string> runs = {};
+  bool is_probing = false; // has no results yet
+  std::set<std::string> unreachable = {};
 };
 
 model::check tcp_check(int number) {
@@ -51,6 +53,10 @@ struct datacenter {
     for (const auto& [id, target] : checker.runs) {
       auto outcome =
           target == checker.reachable ? verdict::passing : checker.finds;
+      if (checker.unreachable.contains(target))
+        outcome = verdict::unreachable;
+      if (checker.is_probing)
+        continue;
       request.results.push_back({id, outcome, ""});
       request.has_reached_target |= outcome < verdict::unreachable;
     }
@@ -79,6 +85,16 @@ struct datacenter {
         leader.on_written(write.key, 1, now);
       }
     }
+  }
+  void restart_repeatedly(const std::string& name, int times) {
+    for (int i = 0; i < times; ++i) {
+      checkers[name] = {.is_probing = true};
+      run_for(6s);
+    }
+  }
+  void cut_off(const std::set<std::string>& targets) {
+    for (auto& [name, checker] : checkers)
+      checker.unreachable = targets;
   }
   std::size_t count(problem_kind kind) const {
     std::size_t total = 0;
@@ -186,6 +202,83 @@ TEST_CASE("a critical external service is deregistered unless that pauses") {
   CHECK(dc.leader.checks().size() == 1);
   dc.run_for(10s);
   CHECK(dc.leader.checks().empty());
+}
+
+TEST_CASE("a checker that restarts before its results blocks no failure") {
+  for (const auto* names : {"ab", "abc", "abcd"}) {
+    datacenter dc(names);
+    for (auto& [name, checker] : dc.checkers)
+      checker.finds = verdict::critical;
+    dc.restart_repeatedly("a", 5);
+    CHECK(dc.writes == 30);
+    dc.restart_repeatedly("a", 12);
+    CHECK(dc.leader.checks().empty());
+  }
+}
+
+TEST_CASE("a checker on probation counts as a witness, and regains its share") {
+  datacenter dc("ab");
+  const auto share = dc.checkers["a"].runs.size();
+  dc.restart_repeatedly("a", 2);
+  CHECK(dc.checkers["a"].runs.empty());
+  dc.checkers["a"].is_probing = false;
+  dc.checkers["b"].finds = verdict::critical;
+  dc.run_for(1min);
+  CHECK(dc.writes == 0);
+  dc.checkers["b"].finds = verdict::passing;
+  dc.run_for(probation_time);
+  CHECK(dc.checkers["a"].runs.size() == share);
+}
+
+TEST_CASE("a lone checker that restarts before its results is reported") {
+  datacenter dc("a");
+  dc.restart_repeatedly("a", 3);
+  CHECK(dc.count(problem_kind::unassigned) == 30);
+}
+
+TEST_CASE("external services outlast the loss of their network") {
+  datacenter dc("ab");
+  dc.checkers["a"].finds = dc.checkers["b"].finds = verdict::unreachable;
+  dc.run_for(5min);
+  CHECK(dc.writes == 30);
+  CHECK(dc.count(problem_kind::retained) == 30);
+  SUBCASE("except for a host that does not return with the others") {
+    dc.checkers["a"].finds = dc.checkers["b"].finds = verdict::passing;
+    dc.cut_off({"db0"});
+    dc.run_for(30s);
+    CHECK(dc.leader.checks().size() == 30);
+    dc.run_for(1min);
+    CHECK(dc.leader.checks().size() == 29);
+  }
+  SUBCASE("but not for ever") {
+    dc.now += outage_time_max;
+    dc.run_for(2min);
+    CHECK(dc.leader.checks().empty());
+  }
+  CHECK(dc.leader.problems().empty());
+}
+
+TEST_CASE("dead hosts are told from the loss of one of several networks") {
+  datacenter dc("ab");
+  for (const int number : {0, 1}) {
+    auto record = tcp_check(number);
+    record.service_name = record.node;
+    dc.store(record);
+  }
+  std::size_t remaining = 30;
+  SUBCASE("the only host of a service") {
+    dc.cut_off({"db0"});
+    remaining = 29;
+  }
+  SUBCASE("a few hosts of a service") {
+    dc.cut_off({"db2", "db3"});
+    remaining = 28;
+  }
+  SUBCASE("all hosts of two services") {
+    dc.cut_off({"db0", "db1"});
+  }
+  dc.run_for(70s);
+  CHECK(dc.leader.checks().size() == remaining);
 }
 
 TEST_CASE("neither the catalog nor a server can make a checker run a script") {
