@@ -51,6 +51,17 @@ bool is_backup_due(const backup_keeper_state& state) {
           !rotation.running.ca);
 }
 
+backup_request current_backup_request(const backup_keeper_state& state) {
+  auto raft = state.readers->raft.current_leadership();
+  backup_request current{
+      state.readers->state.newest().shared(), raft->in_term, state.wall(), {}};
+  for (const auto& [id, server] : raft->servers)
+    if (server.is_in_raft)
+      current.servers[id] =
+          id == raft->leader ? raft->leader_address : server.address;
+  return current;
+}
+
 void publish(backup_keeper_state& state) {
   state.report.makes_backups = state.leads;
   state.reports->store(std::make_shared<const backup_report>(state.report));
@@ -125,22 +136,23 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
   auto leads = state.readers->raft.current_leadership();
   if (!leads->is_leader)
     return fail_backup(self, "this server is no longer the leader");
-  auto newest = state.readers->state.newest().shared();
-  ask(self,
-      request(self, state.writer, at::save::value,
-              backup_request{newest, leads->in_term, state.wall()}),
+  auto current = current_backup_request(state);
+  state.servers = current.servers;
+  ask(self, request(self, state.writer, at::save::value, std::move(current)),
       finish);
 }
 
 void search_backups(backup_keeper_ptr self) {
   auto& state = self->state;
   state.is_busy = true;
-  auto newest = state.readers->state.newest();
-  ask(self,
-      request(self, state.writer, at::read::value,
-              backup_search{backup_label_of(*newest).cluster,
-                            state.wall() +
-                                std::min<span>(state.interval, 1h).count()}),
+  backup_search search{
+      {},
+      state.wall() +
+          std::min<span>(state.interval, std::chrono::hours(1)).count()};
+  if (state.leads)
+    state.servers =
+        search.leader.emplace(current_backup_request(state)).servers;
+  ask(self, request(self, state.writer, at::read::value, std::move(search)),
       finish);
 }
 
@@ -154,6 +166,9 @@ void tick(backup_keeper_ptr self, std::uint64_t timer) {
     return;
   }
   if (!is_backup_due(state)) {
+    if (state.report.failure.empty() &&
+        current_backup_request(state).servers != state.servers)
+      return search_backups(self);
     auto left = state.due - state.time->now();
     return wait(self, left > span{} ? left : backup_poll);
   }
@@ -205,6 +220,7 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   folder->store = open_backup_store(wanted.path);
   folder->key_file = wanted.encryption_key_file;
   folder->path = wanted.path;
+  folder->interval = wanted.interval;
   folder->retain = static_cast<std::size_t>(wanted.retain);
   auto made = std::make_shared<backup_keeper_parts>();
   made->cluster = core.cluster;

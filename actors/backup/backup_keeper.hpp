@@ -43,14 +43,15 @@ struct backup_keeper_state : backup_keeper_parts {
   std::uint64_t timers = 0; // the number of the latest timer
   /// Leadership began while busy. A follower may not have known its cluster.
   bool must_search_again = false;
-  instant due{}; // of the next backup, or of a follower's next check
+  instant due{};          // of the next backup, or of a follower's next check
+  backup_servers servers; // as of the latest request to the writer
   backup_report report;
 };
 
 using backup_keeper_ptr =
     io::pinned_ptr<backup_keeper_actor, backup_keeper_state>;
 
-/// On the leader: has a backup made whenever the newest one in the folder is as
+/// On the leader: has a backup made whenever its newest one in the folder is as
 /// old as the interval. So a restart changes nothing in the schedule, nor does
 /// another leader where all servers write into one folder; a leader with a
 /// folder of its own that has no backup makes one at once. New cluster keys

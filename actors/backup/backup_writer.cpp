@@ -15,13 +15,82 @@ constexpr job_kind backup_retention_job{
     .advice = "Check the permissions of snapshot.path and its files.",
     .grace = {},
     .is_leader_only = true};
+constexpr job_kind backup_others_job{
+    .name = "backup-others",
+    .problem = "Backups of another cluster or an earlier release never expire",
+    .advice = "Keep them for as long as you may need to restore them.",
+    .level = health::severity::note,
+    .grace = {},
+    .is_leader_only = true};
+constexpr job_kind backup_second_writer_job{
+    .name = "backup-second-writer",
+    .problem = "Another cluster is writing backups to snapshot.path",
+    .advice = "Give each cluster its own location. If this cluster is a "
+              "rehearsal, those are the real backups: do not delete them.",
+    .grace = {},
+    .is_leader_only = true};
 
-backup_outcome look(const backup_folder& in, const backup_search& search) {
+// The first leader of a cluster has no predecessor. A marker can name its
+// servers all the same, if the configuration sets their node IDs.
+constexpr std::uint64_t founding_term = 2; // the bootstrap uses term 1
+
+result<std::vector<stored_file>> list_if_usable(const backup_folder& in) {
   auto keys = http::read_backup_keys(in.key_file);
-  auto files = keys ? in.store->list() : keys.failure();
+  return keys ? in.store->list() : keys.failure();
+}
+
+void report_other_writers(const backup_folder& in,
+                          const backup_inventory& inventory, wall_ns now) {
+  auto report = [](const job_kind& job, const std::string& cause) {
+    if (cause.empty())
+      process_jobs().forget(job);
+    else
+      process_jobs().fail(job, cause);
+  };
+  // Before this term, a leader of an earlier release may have been writing.
+  const auto recent =
+      3 * std::min<span>(in.interval, std::chrono::days(1)).count();
+  report(backup_second_writer_job,
+         inventory.describe_others(
+             in.writer, in.path, std::max(in.writer_since, now - recent), now));
+  report(backup_others_job, inventory.describe_others(in.writer, in.path));
+}
+
+result<backup_inventory> take_inventory(backup_folder& in,
+                                        const backup_request& leader) {
+  auto files = list_if_usable(in);
   if (!files)
-    return {{}, files.failure()};
-  return {latest_backup(*files, search.cluster, search.time_max)};
+    return files.failure();
+  backup_inventory inventory(*files);
+  if (in.writer.empty() || in.writer_term != leader.in_term) {
+    in.writer = inventory.writer_of(leader.servers);
+    if (in.writer.empty() || leader.in_term == founding_term)
+      in.writer = new_backup_writer(leader.servers, leader.now);
+    in.writer_term = leader.in_term;
+    in.writer_since = leader.now;
+  }
+  if (leader.state->restored == 0)
+    inventory.adopt(in.writer, backup_label_of(*leader.state));
+  report_other_writers(in, inventory, leader.now);
+  return inventory;
+}
+
+backup_outcome look(backup_folder& in, const backup_search& search) {
+  if (!search.leader) {
+    auto files = list_if_usable(in);
+    return files ? backup_outcome{} : backup_outcome{{}, files.failure()};
+  }
+  const auto& leader = *search.leader;
+  auto inventory = take_inventory(in, leader);
+  if (!inventory)
+    return {{}, inventory.failure()};
+  // All servers may be replaced before the next backup.
+  if (inventory->needs_marker(in.writer, leader.servers))
+    if (auto ok = in.store->create_empty(
+            marker_file_name(leader.now, in.writer, leader.servers));
+        !ok)
+      return {{}, ok.failure()};
+  return {inventory->latest(in.writer, search.time_max)};
 }
 
 status feed_backup(const http::backup_reader& backup,
@@ -85,32 +154,38 @@ result<std::uint64_t> store_backup(const backup_folder& in,
   return bytes;
 }
 
-status expire_backups(const backup_folder& in, const backup_entry& saved) {
-  auto files = in.store->list();
-  if (!files)
-    return files.failure();
-  for (const auto& name : expired_files(*files, saved, in.retain))
-    if (auto ok = in.store->remove(name);
-        !ok && ok.failure().code != errc::not_found)
-      return ok;
-  return {};
+status remove_backup_files(const backup_folder& in,
+                           const std::vector<std::string>& names) {
+  return remove_backups(names,
+                        std::bind_front(&backup_store::remove, in.store.get()));
 }
 
-// The label comes first, because any cluster may expire a backup without one.
-backup_outcome save(const backup_folder& in, const backup_request& request) {
+// The marker comes first, because a backup without one never expires.
+backup_outcome save(backup_folder& in, const backup_request& request) {
+  auto inventory = take_inventory(in, request);
   backup_entry saved{request.now, 0, backup_label_of(*request.state)};
-  const bool has_label = !saved.label.cluster.empty();
-  if (has_label)
-    if (auto ok = in.store->create_empty(label_file_name(saved)); !ok)
-      return {{}, ok.failure()};
-  auto bytes = store_backup(in, request);
+  std::vector<std::string> companions;
+  // A bucket that was never listed may still accept the backup.
+  if (!in.writer.empty())
+    companions.push_back(
+        marker_file_name(request.now, in.writer, request.servers));
+  if (!saved.label.cluster.empty())
+    companions.push_back(label_file_name(saved));
+  status marked;
+  for (const auto& name : companions)
+    if (marked)
+      marked = in.store->create_empty(name);
+  auto bytes = marked ? store_backup(in, request) : marked.failure();
   if (!bytes) {
-    if (has_label)
-      static_cast<void>(in.store->remove(label_file_name(saved)));
-    return {{}, bytes.failure()};
+    static_cast<void>(remove_backup_files(in, companions));
+    return {{}, inventory ? bytes.failure() : inventory.failure()};
   }
   saved.bytes = *bytes;
-  auto removed = expire_backups(in, saved);
+  auto removed =
+      inventory
+          ? remove_backup_files(
+                in, inventory->expired_files(in.writer, request.now, in.retain))
+          : inventory.failure();
   process_jobs().report(backup_retention_job, removed);
   if (!removed)
     log::warn("agent.snapshot: failed to remove old backups: {}",

@@ -2,6 +2,7 @@
 
 #include "actors/backup/backup_store.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "protocol/base/backup_retention.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -15,11 +16,12 @@ struct backup_request {
   state_ptr state;
   std::uint64_t in_term = 0;
   wall_ns now = 0;
+  backup_servers servers;
 };
 
-/// The arguments of `latest_backup`. Local.
+/// A search for the newest backup up to `time_max`. Local.
 struct backup_search {
-  std::string cluster;
+  std::optional<backup_request> leader; // a follower only tests its access
   wall_ns time_max = 0;
 };
 
@@ -30,7 +32,8 @@ struct backup_outcome {
 };
 
 using backup_writer_actor = caf::typed_actor<
-    /// Looks for the newest backup, and checks the key file.
+    /// Looks for the newest backup, and checks the key file. Records a
+    /// change of the servers.
     caf::replies_to<at::read, backup_search>::with<backup_outcome>,
     /// Writes a backup, verifies it, and removes the oldest ones.
     caf::replies_to<at::save, backup_request>::with<backup_outcome>>;
@@ -40,6 +43,12 @@ struct backup_folder {
   std::string path;
   std::string key_file;   // empty: backups are not encrypted
   std::size_t retain = 0; // 0: all
+  span interval{};
+
+  // The ID under which this server writes during one term as the leader.
+  std::string writer;
+  std::uint64_t writer_term = 0;
+  wall_ns writer_since = 0;
 };
 
 struct backup_writer_state {

@@ -466,7 +466,8 @@ const command command_table[] = {
     command_group("snapshot", "Save, restore and inspect snapshots"),
     {"snapshot agent", "Save snapshots periodically", "[options]",
      "Saves a snapshot whenever the newest one in the directory is older than "
-     "the interval, and deletes the oldest snapshots. Multiple snapshot agents "
+     "the interval, and deletes this cluster's oldest snapshots. "
+     "Multiple snapshot agents "
      "elect a leader, and only the leader saves snapshots. With -interval=0, "
      "saves one snapshot and exits.\nServers can save snapshots without this "
      "command: set snapshot.path in their configuration.",
@@ -474,6 +475,12 @@ const command command_table[] = {
     {"snapshot decode", "Print a snapshot's records as JSON", "[options] FILE",
      "Prints one JSON object per record, including tokens and private keys.",
      connection::none, snapshot_decode},
+    {"snapshot delete", "Delete the backups of another cluster",
+     "[options] LOCATION",
+     "Shows the backups of a writer in a directory or s3://BUCKET/PREFIX, and "
+     "with -yes deletes them. doctor names the writers whose backups never "
+     "expire.",
+     connection::none, snapshot_delete},
     {"snapshot inspect", "Inspect a snapshot file", "[options] FILE",
      "Verifies a snapshot file and prints its metadata and record sizes.",
      connection::none, snapshot_inspect},

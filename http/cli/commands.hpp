@@ -77,6 +77,7 @@ int snapshot_restore(call&);
 int snapshot_inspect(call&);
 int snapshot_list(call&);
 int snapshot_decode(call&);
+int snapshot_delete(call&);
 int snapshot_agent(call&);
 int tls_ca_create(call&);
 int tls_cert_create(call&);

@@ -179,6 +179,7 @@ constexpr std::string_view example_lines[] = {
     "snapshot inspect backup.snap",
     "snapshot list",
     "snapshot restore backup.snap",
+    "snapshot delete -writer=unknown /var/backups/praetor",
     "snapshot restore -only=kv/app/ backup.snap",
     "snapshot inspect -kvdetails -kvdepth=1 backup.snap",
     "snapshot decode backup.snap",

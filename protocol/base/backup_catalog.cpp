@@ -24,10 +24,6 @@ std::optional<backup_entry> parse_label_file(const std::string& name) {
   return label_file_name(entry) == name ? std::optional(entry) : std::nullopt;
 }
 
-bool is_backup_of(const backup_entry& backup, std::string_view cluster) {
-  return backup.label.cluster.empty() || backup.label.cluster == cluster;
-}
-
 } // namespace
 
 std::string label_field(std::string_view id) {
@@ -54,41 +50,6 @@ std::vector<backup_entry> find_backups(const std::vector<stored_file>& files) {
       backups.push_back({*time, bytes, labels[*time]});
   std::ranges::sort(backups, std::greater(), &backup_entry::created_at);
   return backups;
-}
-
-std::optional<backup_entry> latest_backup(const std::vector<stored_file>& files,
-                                          std::string_view cluster,
-                                          wall_ns time_max) {
-  for (const auto& backup : find_backups(files))
-    if (backup.created_at <= time_max && is_backup_of(backup, cluster))
-      return backup;
-  return {};
-}
-
-std::vector<std::string> expired_files(const std::vector<stored_file>& files,
-                                       const backup_entry& saved,
-                                       std::size_t retain) {
-  auto may_expire = [&](const backup_entry& backup) {
-    return backup.created_at < saved.created_at &&
-           is_backup_of(backup, saved.label.cluster);
-  };
-  std::vector<std::string> expired;
-  std::vector<wall_ns> retained{saved.created_at}; // newest first
-  for (const auto& backup : find_backups(files)) {
-    if (!may_expire(backup))
-      continue;
-    if (retain == 0 || retained.size() < retain)
-      retained.push_back(backup.created_at);
-    else
-      expired.push_back(backup_name(backup.created_at));
-  }
-  for (const auto& file : files)
-    if (auto label = parse_label_file(file.name);
-        label && may_expire(*label) &&
-        !std::ranges::binary_search(retained, label->created_at,
-                                    std::greater()))
-      expired.push_back(file.name);
-  return expired;
 }
 
 std::vector<std::optional<bool>>

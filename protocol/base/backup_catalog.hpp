@@ -1,7 +1,7 @@
 #pragma once
 
-// Decides which backups exist, expire and need a new join, from the file names
-// of a directory or bucket.
+// Decides which backups exist and need a new join, from the file names of a
+// directory or bucket.
 //
 // A backup of an enrolled cluster has an empty companion file, whose name is
 // its label. One listing thus describes all backups, even encrypted ones, and
@@ -37,20 +37,6 @@ std::string label_file_name(const backup_entry& backup);
 
 /// The backups among the files, newest first.
 std::vector<backup_entry> find_backups(const std::vector<stored_file>& files);
-
-/// The backup from which a cluster continues its schedule. Ignores those after
-/// `time_max`, which a wrong clock has named.
-std::optional<backup_entry> latest_backup(const std::vector<stored_file>& files,
-                                          std::string_view cluster,
-                                          wall_ns time_max);
-
-/// The files to delete after `saved` was verified; `retain` 0 expires nothing.
-/// Backups of other clusters stay, because an empty cluster must not expire the
-/// ones that it is about to restore. Those with later times neither expire nor
-/// count, so that a wrong clock cannot displace new backups.
-std::vector<std::string> expired_files(const std::vector<stored_file>& files,
-                                       const backup_entry& saved,
-                                       std::size_t retain);
 
 /// For each backup: whether hosts need `cluster join` after it is restored into
 /// new servers, or nothing if it has no label. The hosts of a cluster that is

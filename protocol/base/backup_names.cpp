@@ -44,27 +44,8 @@ std::optional<wall_ns> backup_time(std::string_view name) {
   return time_in(name, name_end);
 }
 
-std::optional<wall_ns> newest_backup(const std::vector<std::string>& names) {
-  std::optional<wall_ns> newest;
-  for (auto& name : names)
-    newest = std::max(newest, backup_time(name));
-  return newest;
-}
-
-std::vector<std::string> old_backups(const std::vector<std::string>& names,
-                                     std::size_t retain) {
-  std::vector<std::string> old;
-  std::vector<wall_ns> times;
-  for (auto& name : names) {
-    if (time_in(name, incomplete_end))
-      old.push_back(name);
-    else if (auto made = backup_time(name))
-      times.push_back(*made);
-  }
-  std::sort(times.rbegin(), times.rend());
-  for (auto at = retain; retain > 0 && at < times.size(); ++at)
-    old.push_back(backup_name(times[at]));
-  return old;
+bool is_incomplete_backup(std::string_view name) {
+  return time_in(name, incomplete_end).has_value();
 }
 
 span until_next_backup(std::optional<wall_ns> newest, wall_ns now,

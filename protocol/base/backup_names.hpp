@@ -24,13 +24,7 @@ std::string incomplete_backup_name(wall_ns made);
 /// The time in the name of a backup; nothing if it is the name of another file.
 std::optional<wall_ns> backup_time(std::string_view name);
 
-/// The time of the newest backup among these files.
-std::optional<wall_ns> newest_backup(const std::vector<std::string>& names);
-
-/// Those of the files that may go: all but the newest `retain` backups (0: no
-/// backup), and incomplete ones, which a crash has left.
-std::vector<std::string> old_backups(const std::vector<std::string>& names,
-                                     std::size_t retain);
+bool is_incomplete_backup(std::string_view name);
 
 /// How long to wait before the next backup is due. A time ahead of the clock is
 /// one of another machine, and delays it by no more than the interval.

@@ -52,8 +52,9 @@ write_backup(disk& on, const std::string& folder, wall_ns now,
   if (!names)
     return names.failure();
   // An incomplete file from a crash may hold the space for this backup.
-  for (const auto& name : old_backups(*names, SIZE_MAX))
-    (void)on.remove(folder + "/" + name);
+  for (const auto& name : *names)
+    if (is_incomplete_backup(name))
+      (void)on.remove(folder + "/" + name);
   auto aside = folder + "/" + incomplete_backup_name(now);
   auto size = write_aside(on, aside, next_chunk, verify);
   auto done =

@@ -91,6 +91,7 @@ CASES = [
     ("services imported-services", "[]"),
     ("snapshot decode {home}/snap", "SnapshotHeader"),
     ("snapshot inspect {home}/snap", '"TotalSize"'),
+    ("snapshot delete -writer=unknown -yes {home}", '["consul-1.snap"]'),
     ("snapshot list", '"Backups": []'),
     ("snapshot restore -dry-run -only=kv/key {home}/snap", '"Unchanged": 2'),
     ("troubleshoot ports -ports=8500", '"Port": 8500, "Open": true'),
@@ -120,6 +121,7 @@ def populate(node, home):
     until("the node's metadata",
           lambda: node.get("/v1/catalog/nodes")[0]["Meta"])
     until("a coordinate", lambda: node.get("/v1/coordinate/nodes"))
+    (home / "consul-1.snap").touch()
     (home / "jwt").write_text(json.dumps({"JWTValidationPubKeys": [
         public_key(node)]}))
 

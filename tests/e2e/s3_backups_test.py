@@ -5,6 +5,7 @@ disabled, or replaced by a mock on loopback."""
 import http.server
 import json
 import os
+import re
 import threading
 
 from enrolled import Host
@@ -89,6 +90,10 @@ def check_recovery(binary, home):
         "GET", "/v1/snapshot/backups").text.count("consul-"))
     new.as_owner("snapshot", "restore", backup["Name"]).ok()
     check(new.admin("GET", "/v1/kv/19?raw").body == value, "the value")
+    others = re.search(r"-writer=\w+", new.as_owner("doctor").out)[0]
+    run(binary, "snapshot", "delete", others, "-yes", URL, **KEYS).ok()
+    names = [found["Name"] for found in new.backups()]
+    check(names and backup["Name"] not in names, f"{names}")
 
 
 @test("a lost cluster is restored from an encrypted backup in a bucket")

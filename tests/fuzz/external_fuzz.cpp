@@ -8,6 +8,7 @@
 #include "http/cloud/s3_bucket.hpp"
 #include "http/records/migration/join_obstacles.hpp"
 #include "http/records/migration/operator_records.hpp"
+#include "protocol/base/backup_retention.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -44,6 +45,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   cloud::s3_bucket bucket(*cloud::parse_s3_url("s3://abc"), io, [](auto) {});
   if (auto files = bucket.list())
     (void)cloud::encode_backup_listing({setting, *files});
+  if (auto listing = cloud::decode_backup_listing(rest)) {
+    const praetor::backup_inventory inventory(listing->files);
+    (void)inventory.describe_others(inventory.writer_of({{"a", "b"}}), setting);
+  }
   (void)cloud::render_backup_list({{"", cloud::decode_backup_listing(rest)}},
                                   {});
   return 0;

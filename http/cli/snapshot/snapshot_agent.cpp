@@ -5,9 +5,10 @@
 #include "http/cli/session.hpp"
 #include "http/cli/snapshot/snapshot_agent_settings.hpp"
 #include "http/cli/snapshot/snapshot_file.hpp"
+#include "http/cli/snapshot/stored_files.hpp"
 #include "http/cli/text.hpp"
 #include "http/json/text_file.hpp"
-#include "protocol/base/backup_names.hpp"
+#include "protocol/base/backup_retention.hpp"
 
 #include <boost/json.hpp>
 
@@ -26,6 +27,8 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds nap = 100ms;
 // Pause after a failure, unless the interval is shorter.
 constexpr span save_retry = 10s;
+// How soon a change of the servers is recorded in the directory.
+constexpr span servers_poll = 10s;
 // The TTL of the check that says that the agent is alive; renewed twice in it.
 constexpr span alive_ttl = 30s;
 
@@ -50,7 +53,13 @@ private:
            level + "] snapshot: " + text);
   }
 
-  result<std::vector<std::string>> files() const;
+  result<backup_servers> fetch_servers() const;
+  status mark(wall_ns time, const std::string& writer,
+              const backup_servers& servers) const;
+  /// Records a change of the servers, and finds their newest snapshot.
+  void follow_servers();
+  status expire(const std::vector<stored_file>& files, wall_ns saved_at,
+                const backup_servers& servers);
   status save();
   /// Saves whenever it is time, as long as this agent's turn lasts.
   void act(const kept_session& session);
@@ -66,26 +75,84 @@ private:
   call& c_;
   client::client& api_;
   const snapshot_agent_settings& given_;
-  std::string id_; // of the service
+  std::string id_;                // of the service
+  std::optional<wall_ns> newest_; // of this cluster's snapshots
   bool is_registered_ = false;
   std::chrono::steady_clock::time_point told_{};
 };
 
-result<std::vector<std::string>> snapshot_saver::files() const {
-  std::error_code why;
-  std::vector<std::string> names;
-  fs::directory_iterator at(given_.path, why);
-  for (; !why && at != fs::directory_iterator(); at.increment(why))
-    names.push_back(at->path().filename().string());
-  if (why)
-    return fail(errc::io, "open " + given_.path + ": " + why.message());
-  return names;
+result<backup_servers> snapshot_saver::fetch_servers() const {
+  auto request = api_.read("/v1/operator/raft/configuration");
+  request.stop = &stop_requested();
+  auto response = api_.call(request);
+  // Without operator:read, the addresses have to identify the servers.
+  if (response && response->status == 403) {
+    request.path = "/v1/status/peers";
+    response = api_.call(request);
+  }
+  if (!response)
+    return response.failure();
+  if (response->status != 200)
+    return client::unexpected(*response);
+  auto document = parse_json_document(response->body);
+  if (!document)
+    return document.failure();
+  backup_servers servers;
+  for (const auto& server : items_of(member_of(*document, "Servers")))
+    servers[text_of(server, "ID")] = text_of(server, "Address");
+  for (const auto& address : strings_of(*document))
+    servers[address] = address;
+  return servers;
+}
+
+status snapshot_saver::mark(wall_ns time, const std::string& writer,
+                            const backup_servers& servers) const {
+  auto file = file_stream::create_secret(
+      given_.path + "/" + marker_file_name(time, writer, servers));
+  return file ? file->sync() : file.failure();
+}
+
+void snapshot_saver::follow_servers() {
+  auto servers = fetch_servers();
+  auto files = list_stored_files(given_.path);
+  if (!servers || !files)
+    return; // the next snapshot reports the cause
+  const backup_inventory inventory(*files);
+  auto writer = inventory.writer_of(*servers);
+  if (auto latest = inventory.latest(
+          writer, now() + std::min<span>(given_.interval, 1h).count()))
+    newest_ = std::max(newest_.value_or(0), latest->created_at);
+  if (inventory.needs_marker(writer, *servers))
+    if (auto ok = mark(now(), writer, *servers); !ok)
+      say("WARN", "Failed to record the servers: " + ok.failure().text);
+}
+
+status snapshot_saver::expire(const std::vector<stored_file>& files,
+                              wall_ns saved_at, const backup_servers& servers) {
+  const backup_inventory inventory(files);
+  auto writer = inventory.writer_of(servers);
+  if (writer.empty())
+    writer = new_backup_writer(servers, saved_at);
+  if (auto ok = mark(saved_at, writer, servers); !ok)
+    return ok;
+  if (auto others = inventory.describe_others(writer, given_.path);
+      !others.empty())
+    say("WARN",
+        "Snapshots of another cluster or an earlier release never expire: " +
+            others);
+  auto expired = inventory.expired_files(
+      writer, saved_at, static_cast<std::size_t>(given_.retain));
+  for (const auto& file : files)
+    if (is_incomplete_backup(file.name))
+      expired.push_back(file.name);
+  return remove_stored_files(given_.path, expired);
 }
 
 status snapshot_saver::save() {
-  auto there = files();
+  auto there = list_stored_files(given_.path);
   if (!there)
     return there.failure();
+  auto servers = fetch_servers();
   auto ask = api_.read("/v1/snapshot");
   ask.stop = &stop_requested();
   auto made = now();
@@ -96,15 +163,10 @@ status snapshot_saver::save() {
       !ok)
     return ok.failure();
   say("INFO", "Saved snapshot: id=" + std::to_string(made));
-  there->push_back(backup_name(made));
-  for (auto& name :
-       old_backups(*there, static_cast<std::size_t>(given_.retain))) {
-    std::error_code why;
-    fs::remove(folder / name, why);
-    if (why)
-      say("WARN",
-          "Failed to remove old snapshot " + name + ": " + why.message());
-  }
+  newest_ = made;
+  if (auto ok = servers ? expire(*there, made, *servers) : servers.failure();
+      !ok)
+    say("WARN", "Failed to remove old snapshots: " + ok.failure().text);
   return {};
 }
 
@@ -119,11 +181,13 @@ bool snapshot_saver::wait(span pause) {
 
 void snapshot_saver::act(const kept_session& session) {
   std::int64_t failures = 0;
+  std::chrono::steady_clock::time_point next_poll{};
   while (!stop_requested() && !session.lost()) {
-    auto there = files();
-    auto pause =
-        there ? until_next_backup(newest_backup(*there), now(), given_.interval)
-              : span{};
+    if (auto time = std::chrono::steady_clock::now(); time >= next_poll) {
+      next_poll = time + servers_poll;
+      follow_servers();
+    }
+    auto pause = until_next_backup(newest_, now(), given_.interval);
     if (pause > span{}) {
       wait(std::min<span>(pause, 1s)); // to notice the end of the session
       continue;

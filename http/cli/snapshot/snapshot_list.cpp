@@ -1,41 +1,32 @@
 // snapshot list: the backups of all servers, or of one directory or bucket.
+// snapshot delete: removes those of one writer.
 
 #include "http/cli/commands.hpp"
 #include "http/cli/snapshot/snapshot_input.hpp"
+#include "http/cli/snapshot/stored_files.hpp"
 #include "http/cli/text.hpp"
 #include "http/cloud/backup_list.hpp"
-#include "http/cloud/s3_bucket.hpp"
+#include "http/cloud/s3_location.hpp"
+#include "protocol/base/backup_retention.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <ctime>
-#include <filesystem>
 
 namespace praetor::http::cli {
 namespace {
 
-result<std::vector<stored_file>> list_stored_files(const std::string& path) {
-  if (cloud::is_s3_url(path)) {
-    auto location = cloud::parse_s3_url(path);
-    return location ? cloud::s3_bucket(*location).list() : location.failure();
-  }
-  std::vector<stored_file> files;
-  std::error_code cause;
-  for (std::filesystem::directory_iterator entry(path, cause), end;
-       !cause && entry != end; entry.increment(cause)) {
-    std::error_code no_file;
-    if (auto bytes = entry->file_size(no_file); !no_file)
-      files.push_back({entry->path().filename().string(), bytes});
-  }
-  if (cause)
-    return fail(errc::io, "open " + path + ": " + cause.message());
-  return files;
-}
-
-result<boost::json::value> list_backups_at(const std::string& path) {
+result<boost::json::value> list_backups_at(call& c, const std::string& path) {
   auto files = list_stored_files(path);
   if (!files)
     return files.failure();
+  // A restored copy has the cluster ID of its original.
+  if (auto writers = backup_inventory(*files).by_writer(); writers.size() > 1)
+    for (const auto& [writer, backups] : writers)
+      c.warn("this location has several writers: " + writer + " saved " +
+             std::to_string(backups.size()) + " since " +
+             format_time(backups.front().created_at / std::nano::den) +
+             ", most recently " + backup_name(backups.back().created_at));
   return parse_json_document(cloud::render_backup_list(
       {{"", cloud::backup_listing{path, *files}}}, {}));
 }
@@ -90,7 +81,7 @@ int snapshot_list(call& c) {
   if (!api)
     return api.exit_code();
   auto list = c.arguments().empty() ? fetch_backup_list(*api)
-                                    : list_backups_at(c.arguments()[0]);
+                                    : list_backups_at(c, c.arguments()[0]);
   if (!list)
     return c.refuse("Failed to list the backups", list);
   c.report(*list);
@@ -102,6 +93,49 @@ int snapshot_list(call& c) {
                      text_of(failure, "Server") + ": " +
                      text_of(failure, "Error")));
   return errors.empty() ? 0 : is_incomplete;
+}
+
+int snapshot_delete(call& c) {
+  std::vector<std::string> writers;
+  bool is_confirmed = false;
+  c.flags.texts("writer", writers,
+                "The ID of a writer, or unknown for backups that name none.");
+  c.flags.boolean("yes", is_confirmed,
+                  "Delete the backups instead of showing them.");
+  if (auto code = c.parse())
+    return *code;
+  if (writers.empty() || c.arguments().size() != 1)
+    return c.misuse("Must specify -writer and one LOCATION");
+  const auto& path = c.arguments()[0];
+  auto files = list_stored_files(path);
+  if (!files)
+    return c.refuse("Failed to list the backups", files);
+  const backup_inventory inventory(*files);
+  const auto backups = inventory.by_writer();
+  std::vector<row> rows{{"Name", "Time", "Size", "Writer"}};
+  boost::json::array names;
+  for (const auto& writer : writers) {
+    if (!backups.contains(writer))
+      return c.refuse("Failed to find backups of writer " + writer);
+    for (const auto& backup : backups.at(writer)) {
+      names.emplace_back(backup_name(backup.created_at));
+      rows.push_back({backup_name(backup.created_at),
+                      format_time(backup.created_at / std::nano::den),
+                      std::to_string(backup.bytes), writer});
+    }
+  }
+  if (is_confirmed)
+    for (const auto& writer : writers)
+      if (auto ok = remove_stored_files(
+              path, inventory.expired_files(writer, INT64_MAX, 1));
+          !ok)
+        return c.refuse("Failed to delete the backups", ok);
+  c.report(boost::json::object{{"Backups", std::move(names)},
+                               {"Deleted", is_confirmed}});
+  c.say(columns(rows));
+  return c.say(is_confirmed ? "Deleted these backups."
+                            : "Nothing was deleted. To delete these backups, "
+                              "add -yes before the location.");
 }
 
 } // namespace praetor::http::cli

@@ -48,7 +48,7 @@ struct keeper_fixture {
     made->wall = [this] { return wall(); };
     return world.spawn(backup_keeper, std::move(made));
   }
-  std::size_t backups() { return disk.list("b")->size(); }
+  std::size_t backups() { return find_backups(*folder->store->list()).size(); }
 };
 
 TEST_CASE_FIXTURE(keeper_fixture, "only a leader makes backups, on schedule") {

@@ -18,14 +18,10 @@ TEST_CASE("the name of a backup has its time, and other names have none") {
     CHECK_MESSAGE(!backup_time(other), other);
 }
 
-TEST_CASE("the oldest backups go, and what is incomplete; no other file") {
-  names all = {"consul-9.snap", "consul-10.snap", "notes", "consul-8.snap",
-               incomplete_backup_name(11)};
-  CHECK(newest_backup(all) == 10);
-  CHECK(newest_backup({"notes"}) == std::nullopt);
-  CHECK(old_backups(all, 2) == names{"consul-11.snap.new", "consul-8.snap"});
-  CHECK(old_backups(all, 5) == names{"consul-11.snap.new"});
-  CHECK(old_backups(all, 0) == names{"consul-11.snap.new"}); // keeps all
+TEST_CASE("only the file of an interrupted backup is incomplete") {
+  CHECK(is_incomplete_backup(incomplete_backup_name(11)));
+  for (const auto& other : names{"consul-9.snap", "notes.snap.new"})
+    CHECK_FALSE(is_incomplete_backup(other));
 }
 
 TEST_CASE("a backup is due when the newest is as old as the interval") {
