@@ -1,4 +1,4 @@
-"""Installs Nomad, Vault, Terraform and SeaweedFS from conda-forge.
+"""Installs Nomad, Vault, Terraform and other programs from conda-forge.
 
 A test that starts one of them must disable its update check and, for Nomad,
 cloud fingerprinting."""
@@ -7,7 +7,11 @@ from builds import fetch, folder, need
 
 PACKAGES = {
     "cni": ["cni-plugins=1.3.0"],
+    "nginx": ["nginx=1.31.1"],
     "nomad": ["nomad=1.11.3"],
+    "postgres": ["postgresql=18.6"],
+    "prometheus": ["prometheus=2.34.0"],
+    "traefik": ["traefik=3.7.1"],
     "vault": ["vault=2.0.1"],
     "terraform": ["terraform=1.15.5", "terraform-provider-consul=2.23.0"],
     "weed": ["seaweedfs=4.18"],
