@@ -63,6 +63,12 @@ check make_record(const check_definition& definition, const std::string& node,
 }
 
 bool continues_check(const check_definition& next, const local_check& old) {
+  // A program that starts again registers as passing what has expired
+  // meanwhile.
+  if (next.ttl > span{} && next.status == check_status::passing &&
+      old.record.status == check_status::critical &&
+      (!old.has_result || old.record.output.starts_with("TTL expired")))
+    return false;
   return is_same_check(packed_definition(next), old.definition) ||
          (next.status.empty() && next.service_id == old.record.service_id &&
           old.definition.kind() == kind_of(next));

@@ -221,6 +221,19 @@ TEST_CASE("a repeated registration keeps the status") {
   CHECK(host.status("a") == "critical");
 }
 
+TEST_CASE("a registration as passing revives a TTL check only if it expired") {
+  auto check = ttl("a");
+  check.status = "passing";
+  restarted host({}, false);
+  REQUIRE(host.agent.add_check(check, ""));
+  host.agent.on_status("a", "critical", "TTL expired");
+  REQUIRE(host.agent.add_check(check, ""));
+  CHECK(host.status("a") == "passing");
+  host.agent.on_status("a", "critical", "reported");
+  REQUIRE(host.agent.add_check(check, ""));
+  CHECK(host.status("a") == "critical");
+}
+
 TEST_CASE("the agent's token reports the results that were denied") {
   restarted host({probe("a"), probe("b"), probe("unrun")}, false);
   host.agent.on_status("a", "passing", "");
