@@ -1,6 +1,7 @@
 """A cluster from `praetor cluster init`, and what its operator does."""
 
 import contextlib
+import itertools
 
 from hosts import CLIENTS, SERVERS, START_SECONDS, Agent, Process
 from node import kill_all, until
@@ -19,6 +20,7 @@ class Datacenter(contextlib.ExitStack):
         self.networks, self.home = networks, home
         self.databases = {}  # Patroni's processes, by address
         self.version = 0  # the value of VERSION_KEY
+        self.unused_versions = itertools.count(1)
         self.callback(kill_all)
 
     def start(self, binary):
@@ -77,8 +79,9 @@ class Datacenter(contextlib.ExitStack):
         return token.ok().json()["SecretID"]
 
     def raise_version(self):
-        self.admin("PUT", f"kv/{VERSION_KEY}", str(self.version + 1)).ok()
-        self.version += 1
+        version = next(self.unused_versions)
+        self.admin("PUT", f"kv/{VERSION_KEY}", str(version)).ok()
+        self.version = version
 
     def run(self, host, name, command, files, **environment):
         """Starts a program in a new directory that contains `files`."""

@@ -22,6 +22,8 @@ class Trial:
         self.datacenter, self.sampler = datacenter, sampler
         self.report, self.binary = report, binary
         self.timeouts = dict.fromkeys(sampler.probes, RECOVERY_SECONDS)
+        # Waiting for these would prolong the event for the other programs.
+        self.stuck = set()
         self.faults = {}  # of the current event, by probe
         self.answer_periods = {}  # positions of the sampler, by description
 
@@ -39,12 +41,13 @@ class Trial:
         self.sampler.log(f"== waiting for right answers {when}")
         wrong = self.sampler.until_right(
             {
-                probe: 0 if self.faults[probe] else seconds
+                probe: 0 if probe in self.stuck else seconds
                 for probe, seconds in self.timeouts.items()
                 if applies(probe)
             }
         )
         for probe, symptoms in wrong.items():
+            self.stuck.add(probe)
             self.timeouts[probe] = REPEATED_RECOVERY_SECONDS
             self.faults[probe] += [Fault(one, when) for one in sorted(symptoms)]
 
@@ -96,4 +99,5 @@ class Trial:
         self.datacenter.raise_version()
         web.replace(oldest)
         web.kill(oldest)
+        self.stuck.clear()
         self.expect_right("after the next change")
