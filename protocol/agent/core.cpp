@@ -144,11 +144,19 @@ void core::follow(const model::probe_changes& changes) {
   follow_aliases();
 }
 
+void core::note_move(const model::service& next) {
+  auto old = local_.services.find(next.id.empty() ? next.name : next.id);
+  if (old != local_.services.end() &&
+      !is_same_endpoint(old->second.definition.service, next))
+    moved_services_.insert(old->first);
+}
+
 status core::add_service(model::service_definition definition,
                          bool replace_checks, waiter whose) {
   auto& service = definition.service;
   auto id = service.id.empty() ? service.name : service.id;
   auto owner = token_or_default(definition.token);
+  note_move(service);
   auto changes =
       local_.add_service(std::move(definition), replace_checks, false);
   if (!changes)
@@ -178,6 +186,7 @@ bool core::remove_service(const std::string& id, waiter whose) {
   if (!local_.remove_service(id, changes))
     return false;
   hold(whose);
+  moved_services_.erase(id);
   tell(task_kind::service_removal, id, whose, owner);
   keep_service(id, whose);
   for (auto& check : changes.stop)
@@ -247,6 +256,8 @@ status core::set_definitions(std::vector<model::service_definition> services,
   for (auto& [id, one] : local_.checks)
     if (!one.from_files)
       kept_checks.push_back(id);
+  for (const auto& definition : services)
+    note_move(definition.service);
   auto changes = local_.set_definitions(std::move(services), std::move(checks));
   if (!changes)
     return changes.failure();

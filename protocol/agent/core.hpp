@@ -223,6 +223,7 @@ private:
   void settle(waiter whose, const std::string& fault = {});
   void settle(const std::vector<waiter>& all);
   void follow(const model::probe_changes& changes);
+  void note_move(const model::service& next);
 
   // syncing.cpp
   void tell(task_kind what, const std::string& id, waiter whose = 0,
@@ -305,6 +306,8 @@ private:
   std::set<std::string> first_results_;
   /// The node checks that the catalog has had as failing.
   std::set<std::string> failed_node_checks_;
+  /// The services that the catalog may have at a former endpoint.
+  std::set<std::string> moved_services_;
 
   model::saved_results results_;
   bool has_unsaved_results_ = false;

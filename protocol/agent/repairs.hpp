@@ -2,11 +2,20 @@
 
 // How the catalogue differs from what an agent knows of its own node.
 
+#include "protocol/model/records.hpp"
+
 #include <map>
 #include <string>
 #include <vector>
 
 namespace praetor::agent {
+
+/// Whether the result of a check of one says something about the other.
+inline bool is_same_endpoint(const model::service& first,
+                             const model::service& second) {
+  return first.name == second.name && first.address == second.address &&
+         first.port == second.port;
+}
 
 struct repairs {
   bool node = false;                 // the node's own record differs
@@ -20,6 +29,8 @@ struct repairs {
   std::map<std::string, std::vector<std::string>> tags;
   /// The checks of the node itself that do not pass in the catalog.
   std::vector<std::string> failing_node_checks = {};
+  /// The services that the catalog has with another name, address or port.
+  std::vector<std::string> moved_services = {};
 
   friend bool operator==(const repairs&, const repairs&) = default;
 };

@@ -69,6 +69,7 @@ bool core::is_on_its_way(const std::string& service) const {
 
 void core::on_catalog(const repairs& wrong, instant now) {
   has_unsent_changes_ = false;
+  moved_services_ = {wrong.moved_services.begin(), wrong.moved_services.end()};
   failed_node_checks_.insert(wrong.failing_node_checks.begin(),
                              wrong.failing_node_checks.end());
   for (auto& [id, tags] : wrong.tags) {
@@ -274,6 +275,9 @@ void core::on_denial(std::uint64_t number) {
         check.has_result ||
         (check.definition.kind() == "alias" && status_of_alias(id));
     if (!is_observed)
+      continue;
+    if (moved_services_.contains(check.record.service_id) &&
+        check.record.status != model::check_status::critical)
       continue;
     // The servers would accept a new node check, which only a failure
     // justifies.

@@ -41,6 +41,8 @@ agent::repairs repairs_of(const model::local_state& local,
   for (auto& [id, one] : local.services) {
     auto& own = one.definition.service;
     auto known = catalog.service(node, id);
+    if (known && !agent::is_same_endpoint(own, *known))
+      found.moved_services.push_back(id);
     if (known && own.enable_tag_override && known->tags != own.tags) {
       auto shown = own;
       shown.tags = found.tags[id] = overridden_tags(one, *known, catalog);

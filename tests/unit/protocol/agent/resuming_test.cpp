@@ -245,6 +245,22 @@ TEST_CASE("the agent's token reports the results that were denied") {
   CHECK(host.sent() == lines{"agent a=passing", "agent b=critical"});
 }
 
+TEST_CASE("the agent's token lets no former address pass") {
+  restarted host({probe("a")}, false);
+  SUBCASE("after a reload") {
+    auto moved = web({probe("a")});
+    moved.service.address = "127.0.0.2";
+    REQUIRE(host.agent.set_definitions({moved}, {}));
+  }
+  SUBCASE("after a restart") {
+    host.agent.on_catalog({.moved_services = {"web"}}, {});
+  }
+  host.agent.on_status("a", "passing", "");
+  REQUIRE(host.sent() == lines{"team a=passing"});
+  host.agent.on_denial(host.last_number);
+  CHECK(host.sent().empty());
+}
+
 TEST_CASE("the agent's token registers a node check only after a failure") {
   restarted host({}, false);
   auto disk = probe("disk");
