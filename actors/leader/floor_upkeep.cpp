@@ -41,9 +41,16 @@ void age_floors(session_expirer_ptr self, const storage::state& newest) {
   if (state.earlier_floors.size() > decay_ticks + 1)
     state.earlier_floors.pop_front();
   forget_replaced_instances(self);
-  if (can_shrink_floors(state) && indexes.size() > decay_ticks)
-    propose_shrinks(self,
-                    floors.decay(indexes[indexes.size() - 1 - decay_ticks]));
+  if (can_shrink_floors(state) && indexes.size() > decay_ticks) {
+    auto commands = floors.decay(indexes[indexes.size() - 1 - decay_ticks]);
+    // An instance that passes briefly in a total failure is no scale-down.
+    std::erase_if(commands, [&](const model::floor_shrink& command) {
+      return std::ranges::any_of(state.earlier_floors, [&](const auto& table) {
+        return table && !table->has_passing(command.pool);
+      });
+    });
+    propose_shrinks(self, commands);
+  }
   if (std::ssize(indexes) <= model::floor_memory / tombstone_tick)
     return;
   if (state.leads && !floors.overdue(indexes.front()).empty())

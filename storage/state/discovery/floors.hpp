@@ -38,6 +38,9 @@ public:
                                                 modify_index upto) const;
   /// Forgets half of the failures of each floor that holds while some pass.
   std::vector<model::floor_shrink> decay(modify_index upto) const;
+  bool has_passing(const std::string& pool_key) const {
+    return pools_.get(pool_key).passing > 0;
+  }
 
   /// Visits the instances that were held or released after `since`, until the
   /// visitor returns false. Changes up to `loaded_at` are unknown.

@@ -133,6 +133,9 @@ TEST_CASE_FIXTURE(floor_fixture, "a floor decays only while instances pass") {
     report("ij", "critical");
     world.pass(30min);
     CHECK(counts() == model::floor_counts{10, 0, 5});
+    report("a", "passing");
+    world.pass(90s);
+    CHECK(counts() == model::floor_counts{10, 1, 4});
   }
 }
 
