@@ -38,6 +38,30 @@ void retire(agent_ptr self, const std::string& service) {
   self->state.memory.update_service(service);
 }
 
+namespace {
+
+// A process that starts again registers before its next probe can pass. Its
+// checker continues, and would deregister it for the time that it was down.
+void postpone_deregistration(agent_state& state, const std::string& id) {
+  span delay{};
+  for (const auto* check : state.local.checks_of(id))
+    if (check->has_result && check->definition.kind() != "ttl" &&
+        check->record.status == model::check_status::critical)
+      if (auto after = check->definition.open().deregister_after;
+          after > span{})
+        delay = std::clamp(std::max(delay, after), health::deregister_after_min,
+                           health::wait_max);
+  if (delay == span{})
+    return;
+  const auto now = state.context->time->now();
+  std::erase_if(state.pauses, [&](const auto& entry) {
+    return !state.local.services.contains(entry.first);
+  });
+  state.pauses[id].ends = std::max(state.pauses[id].ends, now + delay);
+}
+
+} // namespace
+
 status add_service(agent_state& state, model::service_definition definition,
                    bool replaces_checks, agent::waiter whose) {
   const auto& service = definition.service;
@@ -45,6 +69,8 @@ status add_service(agent_state& state, model::service_definition definition,
   auto added =
       state.core.add_service(std::move(definition), replaces_checks, whose);
   state.memory.update_service(id);
+  if (added)
+    postpone_deregistration(state, id);
   return added;
 }
 

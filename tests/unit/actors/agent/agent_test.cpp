@@ -536,6 +536,25 @@ TEST_CASE_FIXTURE(agent_fixture, "a service that is critical for too long goes "
   CHECK(status_of("a") == "absent");
 }
 
+TEST_CASE_FIXTURE(agent_fixture, "a registration restarts the time until the "
+                                 "automatic deregistration") {
+  auto request = web();
+  request.definition.checks = {{.id = "port",
+                                .name = "port",
+                                .tcp = "127.0.0.1:80",
+                                .interval = 10s,
+                                .deregister_after = 1min}};
+  call(request);
+  world.pass(10s);
+  probes.finish(world, "critical", "refused");
+  world.pass(55s);
+  call(request);
+  world.pass(55s);
+  CHECK(catalog().service("n", "web"));
+  world.pass(20s);
+  CHECK_FALSE(catalog().service("n", "web"));
+}
+
 TEST_CASE_FIXTURE(agent_fixture, "a floor pauses automatic deregistration") {
   raft.put(tests::set_floor(50));
   auto request = web();

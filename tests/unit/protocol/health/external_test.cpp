@@ -37,10 +37,10 @@ struct datacenter {
   int writes = 0;
   std::size_t assignments = 0;
 
-  explicit datacenter(std::string_view names) {
+  explicit datacenter(std::string_view names, int checks = 30) {
     for (const char name : names)
       checkers[{name}];
-    for (int i = 0; i < 30; ++i)
+    for (int i = 0; i < checks; ++i)
       store(tcp_check(i));
     run_for(15s);
   }
@@ -256,6 +256,18 @@ TEST_CASE("external services outlast the loss of their network") {
     CHECK(dc.leader.checks().empty());
   }
   CHECK(dc.leader.problems().empty());
+}
+
+TEST_CASE("services on one host outlast the loss of all targets") {
+  datacenter dc("ab", 0);
+  for (const auto* name : {"first", "second"}) {
+    auto record = tcp_check(0);
+    record.id = record.service_id = record.service_name = name;
+    dc.store(record);
+  }
+  dc.cut_off({"db0"});
+  dc.run_for(5min);
+  CHECK(dc.count(problem_kind::retained) == 2);
 }
 
 TEST_CASE("dead hosts are told from the loss of one of several networks") {
