@@ -68,6 +68,9 @@ class Trial:
         return not wrong
 
     def run(self, event):
+        if self.stuck:
+            symptoms = self.sampler.observe()
+            self.stuck = {probe for probe in self.stuck if symptoms[probe]}
         self.sampler.log(f"== {event}")
         self.faults = {probe: [] for probe in self.sampler.probes}
         self.answer_periods = {}
