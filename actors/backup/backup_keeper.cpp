@@ -52,14 +52,9 @@ bool is_backup_due(const backup_keeper_state& state) {
 }
 
 backup_request current_backup_request(const backup_keeper_state& state) {
-  auto raft = state.readers->raft.current_leadership();
-  backup_request current{
-      state.readers->state.newest().shared(), raft->in_term, state.wall(), {}};
-  for (const auto& [id, server] : raft->servers)
-    if (server.is_in_raft)
-      current.servers[id] =
-          id == raft->leader ? raft->leader_address : server.address;
-  return current;
+  return {state.readers->state.newest().shared(),
+          state.readers->raft.current_leadership()->in_term, state.wall(),
+          servers_in_raft(*state.readers)};
 }
 
 void publish(backup_keeper_state& state) {
@@ -221,6 +216,8 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   folder->key_file = wanted.encryption_key_file;
   folder->path = wanted.path;
   folder->interval = wanted.interval;
+  folder->has_random_node_id =
+      config.node_id.empty() && config.disable_host_node_id;
   folder->retain = static_cast<std::size_t>(wanted.retain);
   auto made = std::make_shared<backup_keeper_parts>();
   made->cluster = core.cluster;
@@ -236,6 +233,15 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   auto keeper = io::spawn_main(system, &on, backup_keeper, std::move(made));
   caf::anon_send(core.raft, at::subscribe::value,
                  caf::actor_cast<leadership_listener_actor>(keeper));
+}
+
+backup_servers servers_in_raft(const shared_state& shared) {
+  auto raft = shared.raft.current_leadership();
+  backup_servers servers;
+  for (const auto& [id, server] : raft->servers)
+    if (server.is_in_raft)
+      servers[id] = id == raft->leader ? raft->leader_address : server.address;
+  return servers;
 }
 
 } // namespace praetor::actors

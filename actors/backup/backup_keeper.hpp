@@ -66,6 +66,8 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
 
                          std::shared_ptr<backup_reports> reports);
 
+backup_servers servers_in_raft(const shared_state& shared);
+
 } // namespace praetor::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(

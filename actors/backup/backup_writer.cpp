@@ -63,7 +63,7 @@ result<backup_inventory> take_inventory(backup_folder& in,
     return files.failure();
   backup_inventory inventory(*files);
   if (in.writer.empty() || in.writer_term != leader.in_term) {
-    in.writer = inventory.writer_of(leader.servers);
+    in.writer = inventory.writer_of(leader.servers, in.has_random_node_id);
     if (in.writer.empty() || leader.in_term == founding_term)
       in.writer = new_backup_writer(leader.servers, leader.now);
     in.writer_term = leader.in_term;

@@ -44,6 +44,7 @@ struct backup_folder {
   std::string key_file;   // empty: backups are not encrypted
   std::size_t retain = 0; // 0: all
   span interval{};
+  bool has_random_node_id = false;
 
   // The ID under which this server writes during one term as the leader.
   std::string writer;

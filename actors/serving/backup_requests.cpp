@@ -1,5 +1,6 @@
 #include "actors/serving/backup_requests.hpp"
 
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/backup/backup_store.hpp"
 #include "actors/backup/backup_writer.hpp"
 #include "actors/runtime/api_client.hpp"
@@ -8,6 +9,7 @@
 #include "actors/serving/cluster_status.hpp"
 #include "actors/transport/carrier.hpp"
 #include "http/cloud/backup_list.hpp"
+#include "http/uri.hpp"
 
 namespace praetor::actors {
 
@@ -203,6 +205,16 @@ void execute_backup_request(const open_request& to, const serving_parts& with,
       };
   constexpr bool allows_stale = true;
   with_rights(to, with, action.options.token, authorize, allows_stale);
+}
+
+http::rendered_ptr with_servers(const serving_parts& with,
+                                const http::rendered& archive) {
+  std::string list;
+  for (const auto& [id, address] : servers_in_raft(with.readers->source()))
+    list += (list.empty() ? "" : ",") + http::encode_query(id) + "=" + address;
+  auto response = std::make_shared<http::rendered>(archive);
+  response->headers.push_back({"X-Praetor-Servers", std::move(list)});
+  return response;
 }
 
 } // namespace praetor::actors

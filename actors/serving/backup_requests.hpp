@@ -13,4 +13,9 @@ std::shared_ptr<backup_access> make_backup_access(const agent_config& config);
 void execute_backup_request(const open_request& to, const serving_parts& with,
                             const http::snapshot_action& action);
 
+/// `snapshot agent` recognizes its cluster by these, even if its token cannot
+/// read the Raft configuration.
+http::rendered_ptr with_servers(const serving_parts& with,
+                                const http::rendered& archive);
+
 } // namespace praetor::actors

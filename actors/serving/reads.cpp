@@ -112,7 +112,7 @@ void send_archive(const open_request& to, const serving_parts& with,
   auto newest = with.readers->newest();
   auto term = with.readers->source().raft.current_leadership()->in_term;
   auto done = [=, &with](const http::rendered_ptr& made) {
-    auto what = with.readers->count(made);
+    auto what = with.readers->count(with_servers(with, *made));
     auto source = source_of(with, save.options, *what);
     to.answer(what, what->status == 200 ? &source : nullptr);
   };

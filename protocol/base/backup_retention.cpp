@@ -83,17 +83,19 @@ backup_inventory::backup_inventory(const std::vector<stored_file>& files) {
   }
 }
 
-// Two clusters have the same node IDs if their configuration sets them, so a
-// marker with the same address takes precedence.
-std::string backup_inventory::writer_of(const backup_servers& servers) const {
+std::string backup_inventory::writer_of(const backup_servers& servers,
+                                        bool has_random_ids) const {
   const auto fields = split_on(marker_servers(servers), '-');
-  for (const auto digits : {std::string::npos, marker_id_digits})
+  auto find_by = [&](std::size_t digits) {
     for (auto group = groups_.rbegin(); group != groups_.rend(); ++group)
       for (const auto& field : fields)
         if (!field.empty() && group->second.servers.find(
                                   field.substr(0, digits)) != std::string::npos)
           return group->second.writer;
-  return {};
+    return std::string();
+  };
+  auto writer = find_by(marker_id_digits + marker_address_digits);
+  return writer.empty() && has_random_ids ? find_by(marker_id_digits) : writer;
 }
 
 bool backup_inventory::needs_marker(const std::string& writer,

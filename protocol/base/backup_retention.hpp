@@ -37,8 +37,10 @@ class backup_inventory {
 public:
   explicit backup_inventory(const std::vector<stored_file>& files);
 
-  /// Empty if none of these servers has written here.
-  std::string writer_of(const backup_servers& servers) const;
+  /// Empty if none of these servers has written here. Configured node IDs can
+  /// repeat in another cluster, so only random ones count at a new address.
+  std::string writer_of(const backup_servers& servers,
+                        bool has_random_ids = false) const;
   /// Whether the writer has markers, but none that names exactly these servers.
   bool needs_marker(const std::string& writer,
                     const backup_servers& servers) const;

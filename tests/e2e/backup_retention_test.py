@@ -144,6 +144,12 @@ def snapshot_agent(binary, home):
         output = node.cli("snapshot", "agent", *flags).ok().out
         equal(len(backups(home)), count)
     contains(output, "praetor snapshot delete -writer=")
+    strict.restart()  # an empty cluster at the same address
+    strict.put("/v1/acl/policy", policy, headers=root)
+    links = {"SecretID": token, "Policies": [{"Name": "save"}]}
+    strict.put("/v1/acl/token", links, headers=root)
+    strict.cli("snapshot", "agent", *flags).ok()
+    equal(len(backups(home)), 3)
 
 
 @test(

@@ -9,6 +9,7 @@
 #include "http/cli/text.hpp"
 #include "http/json/text_file.hpp"
 #include "protocol/base/backup_retention.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -85,11 +86,6 @@ result<backup_servers> snapshot_saver::fetch_servers() const {
   auto request = api_.read("/v1/operator/raft/configuration");
   request.stop = &stop_requested();
   auto response = api_.call(request);
-  // Without operator:read, the addresses have to identify the servers.
-  if (response && response->status == 403) {
-    request.path = "/v1/status/peers";
-    response = api_.call(request);
-  }
   if (!response)
     return response.failure();
   if (response->status != 200)
@@ -100,8 +96,6 @@ result<backup_servers> snapshot_saver::fetch_servers() const {
   backup_servers servers;
   for (const auto& server : items_of(member_of(*document, "Servers")))
     servers[text_of(server, "ID")] = text_of(server, "Address");
-  for (const auto& address : strings_of(*document))
-    servers[address] = address;
   return servers;
 }
 
@@ -157,11 +151,19 @@ status snapshot_saver::save() {
   ask.stop = &stop_requested();
   auto made = now();
   fs::path folder(given_.path);
-  if (auto ok = save_snapshot(api_, ask, (folder / backup_name(made)).string(),
-                              (folder / incomplete_backup_name(made)).string(),
-                              c_.to.err);
-      !ok)
-    return ok.failure();
+  auto response = save_snapshot(
+      api_, ask, (folder / backup_name(made)).string(),
+      (folder / incomplete_backup_name(made)).string(), c_.to.err);
+  if (!response)
+    return response.failure();
+  // The token may lack operator:read.
+  if (auto list = response->headers["x-praetor-servers"];
+      !servers && !list.empty()) {
+    servers = backup_servers();
+    for (const auto& server : split_on(list, ','))
+      if (auto fields = split_on(server, '='); fields.size() == 2)
+        servers->emplace(fields[0], fields[1]);
+  }
   say("INFO", "Saved snapshot: id=" + std::to_string(made));
   newest_ = made;
   if (auto ok = servers ? expire(*there, made, *servers) : servers.failure();

@@ -64,7 +64,7 @@ TEST_CASE_FIXTURE(location, "backups of others are reported and never expire") {
 TEST_CASE_FIXTURE(location, "a writer outlives its servers and addresses") {
   add(1, "w");
   CHECK_FALSE(list().needs_marker("w", servers));
-  servers = {{"s2", "moved"}, {"s3", "a3"}};
+  servers = {{"s1", "moved"}, {"s2", "a2"}, {"s3", "a3"}};
   CHECK(list().writer_of(servers) == "w");
   CHECK(list().needs_marker("w", servers));
   mark(2, "w");
@@ -74,6 +74,8 @@ TEST_CASE_FIXTURE(location, "a writer outlives its servers and addresses") {
 TEST_CASE_FIXTURE(location, "addresses tell equal node IDs apart") {
   add(1, "real");
   servers = {{"s1", "elsewhere"}};
+  CHECK(list().writer_of(servers, true) == "real");
+  CHECK(list().writer_of(servers).empty());
   add(2, "copy");
   CHECK(list().writer_of({{"s1", "a1"}}) == "real");
   CHECK(list().writer_of(servers) == "copy");
