@@ -3,11 +3,23 @@
 #include <cstdio>
 #include <openssl/rand.h>
 #include <random>
+#include <utility>
 #include <vector>
 
 namespace praetor::actors {
+namespace {
+
+thread_local prng* simulated_entropy = nullptr;
+
+} // namespace
+
+prng* replace_entropy(prng* generator) {
+  return std::exchange(simulated_entropy, generator);
+}
 
 std::uint64_t random_seed() {
+  if (simulated_entropy != nullptr)
+    return simulated_entropy->next();
   std::random_device device;
   return (std::uint64_t{device()} << 32) | device();
 }

@@ -2,6 +2,7 @@
 
 // Random numbers from the operating system.
 
+#include "protocol/base/prng.hpp"
 #include "protocol/base/result.hpp"
 
 #include <cstdint>
@@ -14,6 +15,10 @@ std::uint64_t random_seed();
 
 /// A random UUID (RFC 4122, version 4).
 std::string make_uuid();
+
+/// Only for the simulator: this thread's seeds and UUIDs then come from the
+/// generator, or from the system again if it is null. Returns the previous one.
+prng* replace_entropy(prng* generator);
 
 result<std::string> make_secret_bytes(std::size_t count);
 

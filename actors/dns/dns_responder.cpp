@@ -1,6 +1,7 @@
 #include "actors/dns/dns_responder.hpp"
 
 #include "actors/acl/ask_rights.hpp"
+#include "actors/base/wall_clock.hpp"
 #include "actors/dns/dns_aliases.hpp"
 #include "actors/dns/dns_clients.hpp"
 #include "actors/dns/dns_permitted.hpp"
@@ -18,7 +19,6 @@
 #include "storage/state/prepared/query_run.hpp"
 
 #include <algorithm>
-#include <ctime>
 
 namespace praetor::actors {
 
@@ -471,7 +471,7 @@ dns_responder(dns_responder_ptr self,
               dns_helpers help) {
   self->state.rules = std::move(rules);
   self->state.memory = std::make_unique<dns_memory>(
-      readers, [] { return static_cast<std::uint32_t>(std::time(nullptr)); });
+      readers, [] { return static_cast<std::uint32_t>(wall_seconds()); });
   self->state.chance = prng(seed);
   self->state.help = std::move(help);
   return {

@@ -23,33 +23,36 @@ std::shared_ptr<const dns_freshness> freshness_of(const agent_config& config) {
 } // namespace
 
 dns_responder_actor spawn_dns_responder(caf::actor_system& system,
-                                        io::loop& where,
+                                        io::loop_ref where,
                                         const agent_config& config,
                                         std::shared_ptr<shared_state> readers,
                                         dns_helpers help) {
-  help.time = &where;
+  help.time = where.time;
   help.freshness = freshness_of(config);
-  return io::spawn_main(system, &where, dns_responder, rules_of(config),
+  return io::spawn_main(system, where.loop, dns_responder, rules_of(config),
                         std::move(readers), random_seed(), std::move(help));
 }
 
-void dns_service::spawn(caf::actor_system& system, io::loop& where,
+void dns_service::spawn(caf::actor_system& system, io::loop_ref where,
                         const agent_config& config,
                         std::shared_ptr<shared_state> readers,
                         dns_helpers help) {
-  on = &where;
-  recursors = std::make_shared<io::dns_upstream>(where);
+  on = where.loop;
+  if (on)
+    recursors = std::make_shared<io::dns_upstream>(*on);
   help.recursors = recursors;
   responder = spawn_dns_responder(system, where, config, std::move(readers),
                                   std::move(help));
 }
 
 void dns_service::configure(const agent_config& config) {
-  PRAETOR_ASSERT(on);
+  PRAETOR_ASSERT(responder);
   caf::anon_send(responder, at::reload::value, rules_of(config));
   for (auto& one : {responder, of_other_nodes})
     if (one)
       caf::anon_send(one, at::reload::value, freshness_of(config));
+  if (!on)
+    return;
   on->post([upstream = recursors, all = config.recursors,
             timeout = config.dns.recursor_timeout,
             is_random = config.dns.recursor_strategy == "random"] {

@@ -48,14 +48,11 @@ public:
         loop_(world_.net().system()), pace_(loop_, world_.time, plan.speed),
         probes_(loop_, make_probe_rules(configs_.front())) {
     for (std::size_t i = 0; i < plan.size(); ++i)
-      fronts_.push_back(std::make_unique<front>(pace_, world_.net(), i,
-                                                configs_[i], wall_of(i)));
+      fronts_.push_back(std::make_unique<front>(pace_, world_, i, configs_[i]));
     auto& rules = world_.member_rules();
     rules.gossip = gossip::lan_settings();
     rules.equip = [this](std::size_t i, agent_context& to) { equip(i, to); };
-    rules.on_start = [this](std::size_t i, auto& with, auto readers) {
-      fronts_[i]->open(with, std::move(readers));
-    };
+    rules.on_start = [this](std::size_t i, auto&) { fronts_[i]->open(); };
     rules.on_stop = [this](std::size_t i) { fronts_[i]->close(); };
   }
 
@@ -100,12 +97,6 @@ private:
     return chosen;
   }
 
-  std::function<wall_ns()> wall_of(std::size_t node) {
-    return [this, node] {
-      return day_one_ + clock_of(node).now().time_since_epoch().count();
-    };
-  }
-
   bool is_formed() {
     for (std::size_t i = 0; i < world_.size(); ++i) {
       auto state = world_.at(i).newest();
@@ -121,9 +112,6 @@ private:
   // Checks call the user's real programs.
   void equip(std::size_t node, agent_context& to) {
     auto& own = *fronts_[node];
-    to.journal_time = wall_of(node);
-    to.wall_ms = [wall = to.journal_time] { return wall() / 1'000'000; };
-    to.query_actors = [&own] { return std::vector{own.services().watches}; };
     to.start_probe = [this, &own](auto& wanted, auto& rules, auto done) {
       return probes_.start(wanted, rules, [&own, done](auto found) {
         own.post([done, found] { done(found); });

@@ -21,20 +21,23 @@ std::string first_management_secret(const agent_config& config) {
 }
 
 // Subscribes the actor to changes of leadership, since only a leader runs it.
-void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
-                           const agent_config& config, const server& core) {
+caf::strong_actor_ptr spawn_acl_housekeeper(caf::actor_system& system,
+                                            io::loop_ref on,
+                                            const agent_config& config,
+                                            const server& core) {
   auto parts = std::make_shared<acl_housekeeper_parts>();
   parts->cluster = core.cluster;
   parts->readers = core.readers;
-  parts->time = &on;
+  parts->time = on.time;
   parts->master_secret = first_management_secret(config);
   parts->master_accessor = make_uuid();
   parts->is_secondary = make_access_rules(config).asks_others;
   parts->replicates = copies_acl(config);
   auto housekeeper =
-      io::spawn_main(system, &on, acl_housekeeper, std::move(parts));
+      io::spawn_main(system, on.loop, acl_housekeeper, std::move(parts));
   caf::anon_send(core.raft, at::subscribe::value,
                  caf::actor_cast<leadership_listener_actor>(housekeeper));
+  return caf::actor_cast<caf::strong_actor_ptr>(housekeeper);
 }
 
 } // namespace
@@ -88,11 +91,11 @@ void node_access::spawn_caller(caf::actor_system& system, io::loop& on) {
 }
 
 void node_access::spawn(caf::actor_system& system,
-                        const std::vector<std::unique_ptr<io::loop>>& loops,
+                        const std::vector<io::loop_ref>& loops,
                         const agent_config& config, const server& core) {
   tokens = std::make_shared<token_store>(first_tokens(config));
-  if (config.server)
-    spawn_caller(system, *loops.front());
+  if (config.server && loops.front().loop)
+    spawn_caller(system, *loops.front().loop);
   if (!config.acl.enabled)
     return;
   auto rules = make_access_rules(config);
@@ -119,11 +122,11 @@ void node_access::spawn(caf::actor_system& system,
       return model::acl_begin{secret, make_uuid(), wall_now()};
     };
   for (auto& on : loops)
-    each_.push_back(std::make_unique<access_control>(rules, tokens, on.get()));
+    each_.push_back(std::make_unique<access_control>(rules, tokens, on.time));
   for (auto& control : each_)
     control->set_caller(caller, caller_means_);
   if (config.server)
-    spawn_acl_housekeeper(system, *loops.front(), config, core);
+    housekeeper = spawn_acl_housekeeper(system, loops.front(), config, core);
 }
 
 } // namespace praetor::actors

@@ -4,6 +4,7 @@
 // is known of everybody's rights.
 
 #include "actors/acl/access.hpp"
+#include "actors/runtime/loop_ref.hpp"
 #include "actors/server/server.hpp"
 
 namespace praetor::actors {
@@ -12,10 +13,10 @@ struct node_access {
   std::shared_ptr<token_store> tokens;
   /// The `api_caller` of a server.
   caf::strong_actor_ptr caller;
+  caf::strong_actor_ptr housekeeper; // of a server with ACLs
 
   /// What the node has when it starts; leaders keep the records, too.
-  void spawn(caf::actor_system& system,
-             const std::vector<std::unique_ptr<io::loop>>& loops,
+  void spawn(caf::actor_system& system, const std::vector<io::loop_ref>& loops,
              const agent_config& config, const server& core);
 
   /// Null: access control is off.

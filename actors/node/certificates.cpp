@@ -154,7 +154,7 @@ void node::parts::spawn_signer() {
   made->domain = config.domain;
   made->ca_config_json = config.connect.ca_config_json;
   made->readers = core.readers;
-  made->rights = {access.on(0), core.cluster, gossip.datacenters};
+  made->rights = {serving.access.on(0), core.cluster, gossip.datacenters};
   made->time = first;
   made->seconds = [] {
     return static_cast<std::int64_t>(wall_now_ms() / 1000);
@@ -184,13 +184,13 @@ void node::parts::spawn_auto_config_server(
   setup->config = config;
   setup->tls = [this] { return certificates.settings(); };
   setup->verifier = *config.intro_verifier;
-  setup->caller = caf::actor_cast<api_caller_actor>(access.caller);
+  setup->caller = caf::actor_cast<api_caller_actor>(serving.access.caller);
   setup->signer = io::spawn_main(system, first, certificate_signer,
                                  std::move(without_acls));
   setup->lan = gossip.lan;
   setup->shared = core.readers;
   setup->rights = signing.rights;
-  setup->tokens = access.tokens;
+  setup->tokens = serving.access.tokens;
   setup->time = first;
   auto actor =
       io::spawn_main(system, first, auto_config_server, std::move(setup));
@@ -210,7 +210,7 @@ void node::parts::spawn_certificate_keeper() {
   made->datacenter = config.datacenter;
   made->dns_names = config.tls.auto_encrypt_dns_san;
   made->addresses = config.tls.auto_encrypt_ip_san;
-  made->tokens = access.tokens;
+  made->tokens = serving.access.tokens;
   made->cluster = core.cluster;
   made->carrier = carrier.get();
   made->time = first;

@@ -108,7 +108,7 @@ void node::leave() {
     self->receive(caf::after(drain) >> [] {});
   }
   parts.await_removal();
-  self->request(parts.own, hand_over_max, at::leave::value)
+  self->request(parts.serving.own, hand_over_max, at::leave::value)
       .receive([](bool) {}, [](caf::error&) {});
 }
 
@@ -137,15 +137,15 @@ void node::stop() {
   {
     // Checks end before their loop does, so that no script outlives us.
     caf::scoped_actor self(parts.system);
-    self->request(parts.own, stop_time_max, at::stop::value)
+    self->request(parts.serving.own, stop_time_max, at::stop::value)
         .receive([](bool) {}, [](caf::error&) {});
   }
   parts.carrier->stop();
   for (auto& one : parts.loops)
     one->stop();
   parts.core_loop->stop();
-  if (parts.last_answers)
-    (void)parts.last_answers->save(); // it logs a failure
+  if (parts.serving.last_answers)
+    (void)parts.serving.last_answers->save(); // it logs a failure
   if (parts.config.server) {
     parts.leader_loop->stop();
     parts.disposer->close();

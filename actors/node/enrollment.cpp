@@ -57,24 +57,25 @@ status node::parts::open_identity() {
 
 caf::actor node::parts::serve_enrollment() {
   auto adoption = std::make_shared<const adoption_parts>(
-      adoption_parts{.config = live_config, .lan = gossip.lan});
-  for (auto& loop : per_loop)
+      adoption_parts{.config = serving.live_config, .lan = gossip.lan});
+  for (auto& loop : serving.per_loop)
     loop->services.adoption = adoption;
-  const auto& services = per_loop.front()->services;
+  const auto& services = serving.per_loop.front()->services;
   enrollment_server_parts setup;
-  setup.config = {facts, &facts->config};
+  setup.config = {serving.facts, &serving.facts->config};
   setup.shared = core.readers;
   setup.node = services.node_context;
   setup.metrics = measured;
   setup.cluster = core.cluster;
   setup.lan = gossip.lan;
-  setup.access = access.on(0);
+  setup.access = serving.access.on(0);
   setup.audit = services.audit;
   setup.time = loops.front().get();
   if (!enrolled)
     setup.use_trust = [this](const model::cluster_trust& trust) {
       // A restored backup must not change the TLS of an unrelated cluster.
-      if (auto ok = check_adoption(*live_config->load(), trust.authorities[0]);
+      if (auto ok = check_adoption(*serving.live_config->load(),
+                                   trust.authorities[0]);
           !ok)
         return ok;
       certificates.links()->set_restored_cas(restored_ca_pins(trust));
@@ -92,7 +93,7 @@ void node::parts::spawn_enrollment() {
   auto endpoint = config.server ? serve_enrollment() : caf::actor();
   if (!enrolled)
     return;
-  enrolled->config = {facts, &facts->config};
+  enrolled->config = {serving.facts, &serving.facts->config};
   enrolled->shared = core.readers;
   enrolled->cluster = core.cluster;
   enrolled->own_server = caf::actor_cast<enrollment_actor>(endpoint);

@@ -45,7 +45,7 @@ std::string format_metrics_dump(const boost::json::object& metrics) {
 std::string node::dump_metrics() {
   std::string body;
   caf::scoped_actor self(parts_->system);
-  self->request(parts_->own, metrics_dump_timeout, at::call::value,
+  self->request(parts_->serving.own, metrics_dump_timeout, at::call::value,
                 http::agent_action{http::agent::metrics{}})
       .receive(
           [&](const http::rendered_ptr& response) {

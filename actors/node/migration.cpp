@@ -12,9 +12,9 @@ void node::parts::spawn_migration() {
   migration_server_context context;
   context.system = &system;
   context.loop = loops.front().get();
-  context.config = &facts->config;
+  context.config = &serving.facts->config;
   context.shared = core.readers;
-  context.tokens = access.tokens;
+  context.tokens = serving.access.tokens;
   context.cluster = core.cluster;
   context.lan = gossip.lan;
   context.consul = spawn_consul_client(system, *context.loop,
@@ -22,13 +22,15 @@ void node::parts::spawn_migration() {
   context.applier = core.keeper;
   context.raft = core.raft;
   context.metrics = measured;
-  context.own_settings = [current = live_config] {
+  context.own_settings = [current = serving.live_config] {
     return describe_config({*current->load(), {}, {}}).to_json().text;
   };
-  context.current_config = [current = live_config] { return current->load(); };
+  context.current_config = [current = serving.live_config] {
+    return current->load();
+  };
   auto commands = spawn_migration_operator(context);
   auto forwarder = spawn_consul_forwarder(context, commands);
-  for (auto& loop : per_loop) {
+  for (auto& loop : serving.per_loop) {
     loop->services.migration_operator = commands;
     loop->services.consul_forwarder = forwarder;
   }

@@ -3,10 +3,8 @@
 
 #include "actors/node/node.hpp"
 
-#include "actors/acl/tokens_file.hpp"
 #include "actors/agent/run_marker.hpp"
 #include "actors/backup/backup_keeper.hpp"
-#include "actors/backup/snapshot_archiver.hpp"
 #include "actors/base/host_limits.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/own_disk.hpp"
@@ -25,17 +23,22 @@
 #include "actors/node/parts.hpp"
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/consul_folder.hpp"
-#include "actors/serving/admission.hpp"
-#include "actors/serving/backup_requests.hpp"
-#include "actors/serving/blocking_queries.hpp"
-#include "actors/serving/cache/long_reader.hpp"
-#include "actors/serving/http/admin_socket.hpp"
 #include "actors/serving/http/bind_order.hpp"
-#include "protocol/base/ip_network.hpp"
 
 #include <caf/send.hpp>
 
 namespace praetor::actors {
+namespace {
+
+host_time read_host_time() {
+  timespec uptime{};
+  ::clock_gettime(CLOCK_BOOTTIME, &uptime);
+  return {read_host_uptime().boot_id,
+          std::chrono::seconds(uptime.tv_sec) + span(uptime.tv_nsec),
+          span(wall_now()), io::steady_now()};
+}
+
+} // namespace
 
 status node::parts::open_ports() {
   if (auto ok = http.open(config); !ok)
@@ -47,7 +50,7 @@ status node::parts::open_ports() {
         where.host, config.ports.dns, [this](int socket, std::string) {
           auto& last = *loops.back();
           last.post([this, socket, &last] {
-            io::serve_dns_tcp(last, socket, dns.responder);
+            io::serve_dns_tcp(last, socket, serving.dns.responder);
           });
         });
     if (!made)
@@ -72,7 +75,7 @@ void node::parts::spawn_acl_copier() {
   made->cluster = core.cluster;
   made->datacenters = gossip.datacenters;
   made->readers = core.readers;
-  made->tokens = access.tokens;
+  made->tokens = serving.access.tokens;
   made->carrier = carrier.get();
   made->time = first;
   made->seed = random_seed();
@@ -117,7 +120,7 @@ void node::parts::spawn_trace_sender() {
 
 void node::parts::spawn_state() {
   if (!config.server)
-    return spawn_client();
+    return;
   server_parts made;
   made.system = &system;
   made.where = core_loop.get();
@@ -173,168 +176,91 @@ void node::parts::spawn_bootstrapper() {
   carrier->offer(bootstrapper_name, caf::actor_cast<caf::actor>(joins));
 }
 
-void node::parts::spawn_agent(std::function<void()> on_leave,
-                              reload_handler on_reload) {
-  auto made = std::make_shared<agent_context>();
-  made->info = facts;
-  made->live_config = live_config;
-  made->cluster = core.cluster;
-  made->lan = gossip.lan;
-  made->wan = gossip.wan;
-  made->datacenters = gossip.datacenters;
-  made->coordinates = core.coordinates;
+void node::parts::equip_agent(agent_context& context) {
+  spawn_bootstrapper();
+  spawn_certificate_keeper();
+  gossip.leader_loop = leader_loop.get();
+  gossip.outlives_servers = serving.outlives_servers;
+  gossip.spawn(system, *core_loop, config, core, joins, id, carrier.get());
+  spawn_acl_copier();
+  context.lan = gossip.lan;
+  context.wan = gossip.wan;
+  context.datacenters = gossip.datacenters;
   if (kept_files) {
     auto store = system.spawn<caf::detached>(local_store, kept_files);
     caf::anon_send(store, at::tick::value, config.data_dir);
-    made->store = store;
+    context.store = store;
   }
-  made->published = core.readers;
-  made->access = access.on(0);
-  made->tokens = access.tokens;
-  made->time = made->loop = loops.front().get();
-  made->all_loops.push_back(core_loop.get());
-  for (auto& one : loops)
-    made->all_loops.push_back(one.get());
+  context.all_loops.push_back(core_loop.get());
+  for (auto& loop : loops)
+    context.all_loops.push_back(loop.get());
   if (config.server)
-    made->all_loops.insert(made->all_loops.end(),
-                           {apply_loop.get(), leader_loop.get()});
+    context.all_loops.insert(context.all_loops.end(),
+                             {apply_loop.get(), leader_loop.get()});
   probes =
       std::make_unique<loop_probes>(*loops.front(), make_probe_rules(config));
-  made->start_probe = [this](const model::check_definition& wanted,
-                             const health::settings& rules,
-                             praetor::io::probe_callback done) {
+  context.start_probe = [this](const model::check_definition& wanted,
+                               const health::settings& rules,
+                               praetor::io::probe_callback done) {
     return probes->start(wanted, rules, std::move(done));
   };
-  made->metrics = measured;
-  made->seed = random_seed();
-  made->backups = backups;
-  made->carrier = carrier.get();
-  made->certificate_expiry = [this] { return certificates.end_of_files(); };
-  made->ca_expiry = [this] { return tls_guard.ca_expiry(); };
-  made->report_tls_files = [this](std::int64_t now) {
+  context.certificate_expiry = [this] { return certificates.end_of_files(); };
+  context.ca_expiry = [this] { return tls_guard.ca_expiry(); };
+  context.report_tls_files = [this](std::int64_t now) {
     tls_guard.report(core.readers->jobs, now);
   };
-  made->journal_time = wall_now;
-  made->proxies = proxies.board();
-  made->usage = usage;
-  made->query_actors = [this] { return watches_of_loops(); };
-  made->open_api_session = [this] {
-    const auto* services = &per_loop.front()->services;
+  context.proxies = proxies.board();
+  context.open_api_session = [this] {
+    const auto* services = &serving.per_loop.front()->services;
     return io::spawn_on(system, loops.front().get(), http_session, services);
   };
-  made->dns_responder = [this] { return dns.responder; };
-  made->rpc_server = [this] { return rpc_server; };
-  made->on_leave = std::move(on_leave);
-  made->on_reload = std::move(on_reload);
-  own = io::spawn_main(system, loops.front().get(), agent, std::move(made));
-  caf::anon_send(core.cluster, at::subscribe::value,
-                 caf::actor_cast<leadership_listener_actor>(own));
 }
 
-snapshot_archiver_actor
-node::parts::spawn_archiver(const http::node_context& context) {
-  if (!config.server)
-    return {};
-  auto deps = make_archiver_parts(core.cluster, context, id);
-  deps->cluster_state = core.readers;
-  deps->release_memory = give_back_memory;
-  if (!config.dev_mode) {
-    deps->disk = make_own_disk();
-    deps->data_dir = config.data_dir;
-  }
-  return system.spawn<caf::detached>(snapshot_archiver, std::move(deps));
-}
-
-void node::parts::spawn_lanes() {
-  auto looks = make_node_context(config);
-  looks.debug = [this] { return live_config->load()->enable_debug; };
-  looks.bootstrap_reset =
-      bootstrap_reset_of(config, published_state_of(core.readers));
-  auto node_context =
-      std::make_shared<const http::node_context>(std::move(looks));
-  auto networks =
-      std::make_shared<const network_list>(config.http.allow_write_from);
-  auto cached = std::make_shared<asked_before>();
-  auto archiver = spawn_archiver(*node_context);
-  auto reader = spawn_long_reader(system, &unsent, caf_config.job_cores, usage);
+void node::parts::equip_loops() {
   audit_trail trail;
   if (audited) {
     trail.is_enforced = audited->is_enforced();
     trail.writer = system.spawn<caf::detached>(audit_writer, audited, measured);
   }
-  for (auto& on : loops) {
-    auto one = std::make_unique<loop_services>();
-    auto* guard = access.on(per_loop.size());
-    one->cache = std::make_unique<response_cache>(core.readers, guard, &unsent);
-    one->cache->leave_long_to(reader);
-    auto& services = one->services;
-    services.readers = one->cache.get();
-    services.access = guard;
-    services.tokens = access.tokens;
-    services.time = on.get();
-    services.date = &on->http_date();
-    services.bounds = make_bounds(config);
-    services.handshake_max = config.limits.https_handshake_timeout;
-    services.timeouts = config.http.timeouts;
-    services.rate_limiter = config.server ? &rate_limiter : nullptr;
-    services.admission = std::make_shared<admission_gates>();
-    services.node_context = node_context;
-    if (!networks->empty())
-      services.may_write = [networks](const std::string& address) {
-        return address == admin_socket_peer || networks->contains(address);
-      };
-    services.watches =
-        io::spawn_main(system, on.get(), blocking_queries, services.readers,
-                       services.time, random_seed());
-    services.cluster = core.cluster;
-    services.raft = core.raft;
-    services.snapshot_archiver = archiver;
-    services.chance = prng(random_seed());
-    services.datacenters = gossip.datacenters;
-    one->cache->ask_rights_of({guard, core.cluster, gossip.datacenters});
-    services.agent = own;
+  for (std::size_t i = 0; i < loops.size(); ++i) {
+    auto& [cache, audit, services] = *serving.per_loop[i];
+    services.date = &loops[i]->http_date();
     services.acl_copier = copier;
-    services.coordinates = core.coordinates;
     services.log = log.get();
-    if (audited)
-      services.audit = &one->audit.emplace(trail);
-    services.backups = backups;
-    services.stored_backups = make_backup_access(config);
-    if (config.server && config.journal.is_kept)
-      services.wall = wall_now;
-    services.cached = cached;
-    services.measured = measured;
     services.traces = traces;
-    services.has_no_state = !config.server;
-    services.next_ticket = [chance = std::make_shared<prng>(random_seed())] {
-      return chance->next() | 1;
-    };
-    if (core.keeper)
-      caf::anon_send(services.watches, at::subscribe::value, core.keeper);
-    per_loop.push_back(std::move(one));
+    if (audited)
+      services.audit = &audit.emplace(trail);
   }
-  count_clients();
+  auto& last = *loops.back();
+  for (int socket : std::exchange(udp_sockets, {}))
+    last.post([this, socket, &last] {
+      io::serve_dns_udp(last, socket, serving.dns.responder);
+    });
 }
 
-void node::parts::spawn_dns() {
-  auto& last = *loops.back();
-  dns_helpers help;
-  help.cluster = core.cluster;
-  if (!config.server) {
-    help.servers = core.cluster;
-    help.views = per_loop.back()->services.views;
-  }
-  help.datacenters = gossip.datacenters;
-  help.access = access.on(loops.size() - 1);
-  help.tokens = access.tokens;
-  help.measured = collected;
-  help.serving = &per_loop.back()->services;
-  dns.spawn(system, last, config, core.readers, std::move(help));
-  for (int socket : udp_sockets)
-    last.post([this, socket, &last] {
-      io::serve_dns_udp(last, socket, dns.responder);
-    });
-  udp_sockets.clear();
+void node::parts::spawn_services(std::function<void()> on_leave,
+                                 reload_handler on_reload) {
+  node_environment environment;
+  environment.system = &system;
+  environment.core_loop = {core_loop.get(), core_loop.get()};
+  for (auto& loop : loops)
+    environment.client_loops.push_back({loop.get(), loop.get()});
+  environment.carrier = carrier.get();
+  environment.open_disk = make_own_disk;
+  environment.read_host_time = read_host_time;
+  environment.memory_bytes = usable_memory();
+  environment.job_cores = caf_config.job_cores;
+  environment.release_memory = give_back_memory;
+  environment.measured = measured;
+  environment.collected = collected;
+  environment.usage = usage;
+  environment.equip_agent = [&](agent_context& context) {
+    equip_agent(context);
+    context.on_leave = std::move(on_leave);
+    context.on_reload = std::move(on_reload);
+  };
+  serving.spawn(environment);
+  equip_loops();
 }
 
 void node::parts::serve() {
@@ -344,9 +270,9 @@ void node::parts::serve() {
                 where.host, config.ports.dns, network);
   std::vector<http_loop> where;
   for (std::size_t i = 0; i < loops.size(); ++i)
-    where.push_back({loops[i].get(), &per_loop[i]->services});
+    where.push_back({loops[i].get(), &serving.per_loop[i]->services});
   http.start(system, where, plan.for_few);
-  proxies.start(system, std::move(where), dns.responder);
+  proxies.start(system, std::move(where), serving.dns.responder);
   for (auto& one : dns_listeners)
     one->start(*loops.front());
 }
@@ -432,15 +358,9 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   // Definitions can be many, and the agent has them in a form of its own.
   auto services = std::exchange(parts.config.services, {});
   auto checks = std::exchange(parts.config.checks, {});
-  auto facts = std::make_shared<agent_info>();
-  facts->config = parts.config;
-  facts->version = api_version;
-  facts->node = make_node_record(parts.config, parts.id);
-  parts.facts = facts;
-  parts.live_config = std::make_shared<shared_cell<agent_config>>(
-      std::shared_ptr<const agent_config>(facts, &facts->config));
+  parts.serving.identify(parts.config, parts.id);
   record_last_seen(parts.config);
-  parts.measured = spawn_metrics(parts.system, parts.live_config);
+  parts.measured = spawn_metrics(parts.system, parts.serving.live_config);
   if (parts.measured->is_sent() ||
       parts.config.telemetry.prometheus_retention_time > span{})
     parts.collected = parts.measured;
@@ -451,29 +371,18 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
     parts.core.raft->attach_functor(on_end);
     parts.core.keeper->attach_functor(on_end);
   }
-  parts.access.spawn(parts.system, parts.loops, parts.config, parts.core);
-  parts.spawn_bootstrapper();
-  parts.spawn_certificate_keeper();
-  parts.gossip.leader_loop = parts.leader_loop.get();
   parts.gossip.on_failure = std::move(on_failure);
-  parts.gossip.spawn(parts.system, *parts.core_loop, parts.config, parts.core,
-                     parts.joins, parts.id, parts.carrier.get());
-  parts.spawn_acl_copier();
-  parts.spawn_agent(std::move(on_leave), std::move(on_reload));
-  parts.spawn_lanes();
+  parts.spawn_services(std::move(on_leave), std::move(on_reload));
   parts.spawn_migration();
   parts.spawn_peering_manager();
   parts.spawn_rotation();
-  parts.spawn_agent_cache();
   parts.watches.start(parts.system, *parts.loops.front(),
-                      parts.per_loop.front()->services);
-  parts.spawn_rpc_server();
+                      parts.serving.per_loop.front()->services);
   spawn_backup_keeper(parts.system, *parts.loops.front(), parts.config,
-                      parts.core, parts.backups);
+                      parts.core, parts.serving.backups);
   parts.spawn_signer();
   parts.spawn_enrollment();
   parts.carrier->start();
-  parts.spawn_dns();
   define(parts.config, std::move(services), std::move(checks));
   parts.core_loop->start(parts.plan.polls);
   for (auto& one : parts.loops)

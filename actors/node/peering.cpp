@@ -9,9 +9,10 @@ void node::parts::spawn_peering_manager() {
   if (!config.server)
     return;
   auto& first = *loops.front();
-  auto host = std::make_shared<peering_host>(first, facts->config, core);
+  auto host =
+      std::make_shared<peering_host>(first, serving.facts->config, core);
   auto actor = spawn_peering(system, first, *apply_loop, core, host);
-  for (auto& loop : per_loop)
+  for (auto& loop : serving.per_loop)
     loop->services.peering = actor;
   proxies.share_tls_port({std::bind_front(&peering_host::classify, host),
                           [host] { host->stop(); }});

@@ -12,14 +12,9 @@ void node::define(const agent_config& config,
                   std::vector<model::service_definition> services,
                   std::vector<model::check_definition> checks) {
   auto& parts = *parts_;
-  caf::anon_send(parts.own, at::reload::value,
-                 local_definitions{std::move(services), std::move(checks),
-                                   make_node_record(config, parts.id),
-                                   config.checks_policy.discard_output,
-                                   std::exchange(parts.kept, {})});
-  parts.dns.configure(config);
+  parts.serving.configure(config, std::move(services), std::move(checks),
+                          std::exchange(parts.kept, {}));
   parts.watches.configure(config);
-  parts.limit_requests(config);
   limit_client_memory(config.limits);
   parts.tls_guard.on_loaded(config);
 }
@@ -32,7 +27,7 @@ void node::redefine(agent_config fresh) {
   auto& parts = *parts_;
   auto services = std::exchange(fresh.services, {});
   auto checks = std::exchange(fresh.checks, {});
-  parts.live_config->store(std::make_shared<const agent_config>(fresh));
+  parts.serving.live_config->store(std::make_shared<const agent_config>(fresh));
   parts.certificates.reload(fresh, parts.http);
   parts.probes->reload(fresh);
   parts.http.limit_connections(fresh.limits.http_max_conns_per_client);
@@ -45,7 +40,7 @@ void node::redefine(agent_config fresh) {
 }
 
 std::shared_ptr<const agent_config> node::current_config() const {
-  return parts_->live_config->load();
+  return parts_->serving.live_config->load();
 }
 
 } // namespace praetor::actors

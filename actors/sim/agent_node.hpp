@@ -25,11 +25,14 @@ public:
   void resume() { net_.resume(number_); }
 
   /// Null while the node is down.
-  member* own() const { return member_.get(); }
+  member* own() const { return is_up() ? member_.get() : nullptr; }
   /// Forwards requests to the servers. Valid while the node is up.
-  const cluster_client_actor& cluster() const { return cluster_; }
+  const cluster_client_actor& cluster() const { return member_->cluster(); }
+  /// Its configuration files, which the next start or reload reads.
+  agent_config& config() { return config_; }
 
   node_clock clock;
+  wall_ns day_one = default_day_one;
   storage::simulated_disk disk;
 
 private:
@@ -40,7 +43,6 @@ private:
   const member_settings& rules_;
   prng chance_;
   std::unique_ptr<io::carrier> carrier_;
-  cluster_client_actor cluster_;
   std::unique_ptr<member> member_;
 };
 

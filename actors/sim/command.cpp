@@ -59,20 +59,23 @@ void print_summary(const command_options& from, const run_result& result,
       << " delivered, " << c.dropped << " lost, " << c.doubled
       << " duplicated; actor messages: " << c.steps << "\n"
       << "  log         " << result.entries << " entries, " << c.elections
-      << " elections, " << c.snapshots_taken << " snapshots installed\n"
-      << "  clients     " << u.asked << " requests, " << u.done
-      << " completed, " << u.refused << " rejected, " << u.in_doubt
-      << " indeterminate; " << u.locks << " locks, " << u.watched
-      << " watch responses\n"
-      << "  agents      " << result.deeds << " service and check updates, "
-      << result.renewals << " session renewals\n"
-      << "  checked     " << result.operations << " operations in "
-      << result.states << " states"
-      << (result.is_undecided ? ", inconclusive\n" : "\n") << "  faults     ";
+      << " elections, " << c.snapshots_taken << " snapshots installed\n";
+  if (result.callers.answers == 0) // applications replace these clients
+    out << "  clients     " << u.asked << " requests, " << u.done
+        << " completed, " << u.refused << " rejected, " << u.in_doubt
+        << " indeterminate; " << u.locks << " locks, " << u.watched
+        << " watch responses\n"
+        << "  agents      " << result.deeds << " service and check updates, "
+        << result.renewals << " session renewals\n"
+        << "  checked     " << result.operations << " operations in "
+        << result.states << " states"
+        << (result.is_undecided ? ", inconclusive\n" : "\n");
+  out << "  faults     ";
   for (auto& [name, count] : c.faults)
     out << " " << name << " " << count;
   out << "\n  trace hash  " << std::hex << std::setfill('0') << std::setw(16)
       << result.hash << std::dec << std::setfill(' ') << "\n"
+      << result.callers.summary()
       << (result.passed() ? "passed" : "FAILED: " + result.violation) << "\n";
 }
 
@@ -172,6 +175,9 @@ int run_script(const command_options& from, std::ostream& out,
     return 1;
   }
   auto setup = setup_of(*story);
+  if (from.faults)
+    err << "praetor sim: --profile has no effect with --script; use the steps "
+           "\"profile\" and \"storm\"\n";
   auto nodes = server_names(setup.nodes, !setup.has_storm);
   if (auto why = check_picture(from, nodes); !why.empty()) {
     err << "praetor sim: " << why << "\n";
@@ -182,8 +188,9 @@ int run_script(const command_options& from, std::ostream& out,
   if (!sink)
     return 1;
   auto done = play(*story, {*sink, !from.picture.empty()});
-  out << from.script << ": " << done.steps << " steps, " << std::fixed
-      << std::setprecision(1) << in_seconds(done.time) << " s virtual, "
+  out << done.callers << from.script << ": " << done.steps << " steps, "
+      << std::fixed << std::setprecision(1) << in_seconds(done.time)
+      << " s virtual, "
       << (done.passed() ? "passed" : "FAILED: " + done.failure) << "\n";
   if (!from.picture.empty()) {
     done.recorded.title = from.script;
@@ -241,12 +248,14 @@ int run_many(const command_options& from, std::ostream& out,
   std::uint64_t undecided = 0;
   span time{};
   coverage covered;
+  caller_report callers;
   auto began = std::chrono::steady_clock::now();
   auto failed = hunt(chosen, [&](const hunted& one) {
     ++done;
     undecided += one.is_undecided;
     time += one.time;
     covered.add(one.covered);
+    callers.add(one.callers);
     // Progress is for terminals; a file gets only the last line.
     if (done < from.hunt && ::isatty(STDERR_FILENO) == 0)
       return;
@@ -268,6 +277,7 @@ int run_many(const command_options& from, std::ostream& out,
   if (!is_written)
     err << "failed to write the coverage report: " << from.coverage_file << ": "
         << std::strerror(errno) << "\n";
+  out << callers.summary();
   if (!failed) {
     out << from.hunt << " seeds passed\n";
     return is_written ? 0 : 1;

@@ -86,8 +86,8 @@ child_run begin_seeds(run_options chosen, std::uint64_t first,
       tell(std::to_string(result.hash) + " " +
            std::to_string(result.time.count()) + " " +
            std::to_string(result.counts.messages) + " " +
-           std::to_string(result.is_undecided) + "\n" +
-           result.counts.covered.encode());
+           std::to_string(result.is_undecided) + " " + result.callers.encode() +
+           "\n" + result.counts.covered.encode());
       if (!result.passed())
         return result.violation;
       tell({&passed_mark, 1});
@@ -108,8 +108,9 @@ std::uint64_t seeds_at_once(const hunt_options& chosen, std::uint64_t begun) {
 hunted hunted_of(std::uint64_t seed, run_output said) {
   hunted found{seed, said.failure.empty(), std::move(said.failure)};
   std::int64_t time = 0;
-  std::istringstream(said.told) >> found.hash >> time >> found.messages >>
-      found.is_undecided;
+  std::istringstream line(said.told);
+  line >> found.hash >> time >> found.messages >> found.is_undecided;
+  found.callers = caller_report::decode(line);
   found.time = span{time};
   found.covered = coverage::decode(said.told.substr(said.told.find('\n') + 1));
   return found;

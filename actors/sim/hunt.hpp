@@ -17,6 +17,7 @@ struct hunted {
   std::uint64_t messages = 0;
   bool is_undecided = false; // the search for an order gave up
   coverage covered;
+  caller_report callers = {};
 };
 
 struct hunt_options {

@@ -1,12 +1,14 @@
 #include "actors/sim/member.hpp"
 
 #include "actors/agent/local_store.hpp"
-#include "actors/base/version.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/service.hpp"
+#include "actors/node/services.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/views/agent_cache.hpp"
+#include "actors/sim/borrowed_disk.hpp"
 #include "actors/sim/gossip_wire.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -20,11 +22,6 @@ using namespace std::chrono_literals;
 
 // The time that a probe of a check takes.
 constexpr span probe_time = 5ms;
-
-// A shared pointer without ownership: the disk outlives its users.
-std::shared_ptr<storage::disk> borrow(storage::disk& one) {
-  return {std::shared_ptr<void>(), &one};
-}
 
 // The wall clock, which all nodes share. It grows from life to life.
 std::uint64_t wall_ms(const network& net) {
@@ -47,12 +44,45 @@ gossip::settings quick_gossip() {
   return chosen;
 }
 
-member::member(member_parts parts) : system_(parts.net->system()) {
-  prng chance(parts.seed);
-  spawn_prober(parts, chance);
-  spawn_keeper(parts);
-  spawn_agent(parts, chance);
+member::member(member_parts parts)
+    : system_(parts.net->system()),
+      on_stop_([rules = parts.rules, number = parts.number] {
+        rules->on_stop(number);
+      }),
+      services_(std::make_unique<node_services>()) {
+  auto services = std::exchange(parts.config.services, {});
+  auto checks = std::exchange(parts.config.checks, {});
+  node_environment environment;
+  environment.system = &system_;
+  environment.core_loop.time = parts.time;
+  environment.client_loops = {environment.core_loop};
+  environment.carrier = parts.carrier;
+  environment.open_disk = [&] {
+    return std::make_unique<borrowed_disk>(*parts.disk);
+  };
+  environment.read_host_time = [time = parts.time] {
+    return host_time{"boot", time->now().time_since_epoch(), {}, time->now()};
+  };
+  environment.wall = parts.wall;
+  environment.equip_agent = [&](agent_context& context) {
+    prng chance(parts.seed);
+    parts.core = services_->core;
+    spawn_prober(parts, chance);
+    spawn_keeper(parts);
+    equip_agent(parts, context);
+  };
+  services_->core = parts.core;
+  services_->identify(parts.config, parts.id);
+  services_->spawn(environment);
+  // Hosts do not reboot in a simulation, and every stop counts as short.
+  parts.kept.has_run_recently =
+      parts.config.checks_policy.status_max_age > span{};
+  services_->configure(parts.config, std::move(services), std::move(checks),
+                       std::move(parts.kept));
+  parts.rules->on_start(parts.number, services_->per_loop.front()->services);
 }
+
+member::~member() = default;
 
 void member::spawn_prober(member_parts& parts, prng& chance) {
   auto& net = *parts.net;
@@ -100,6 +130,10 @@ void member::spawn_keeper(const member_parts& parts) {
   made->joins = spawn_bootstrapper(parts);
   made->readers = parts.core.readers;
   made->prober = prober_;
+  made->has_acls = parts.config.acl.enabled;
+  made->save_agent_tokens = [](gossip::token_mode) { return status(); };
+  made->readers->gossip.set_enforces_agent_tokens(parts.config.server &&
+                                                  made->has_acls);
   made->time = parts.time;
   made->carrier = parts.carrier;
   auto& join = parts.config.join;
@@ -112,62 +146,75 @@ void member::spawn_keeper(const member_parts& parts) {
                    caf::actor_cast<leadership_listener_actor>(keeper));
 }
 
-void member::spawn_agent(member_parts& parts, prng& chance) {
+void member::equip_agent(const member_parts& parts, agent_context& context) {
   auto& net = *parts.net;
-  auto facts = std::make_shared<agent_info>();
-  facts->config = parts.config;
-  facts->version = api_version;
-  facts->node = make_node_record(parts.config, parts.id);
-  auto made = std::make_shared<agent_context>();
-  made->info = facts;
-  auto& between = parts.rules->injected.cluster_client;
-  made->cluster =
-      between ? between(system_, parts.core.cluster) : parts.core.cluster;
-  made->lan = prober_;
-  made->coordinates = parts.core.coordinates;
-  made->published = parts.core.readers;
-  made->time = parts.time;
-  made->seed = chance.next();
-  made->wall_ms = [&net] { return wall_ms(net); };
-  made->on_reload = [] { return std::vector<std::string>(); };
-  made->on_leave = [] {};
-  made->store = adopt(system_.spawn(
-      local_store, std::make_shared<local_files>(borrow(*parts.disk),
-                                                 parts.config.data_dir)));
-  made->start_probe = [&net, rules = parts.rules, number = parts.number](
-                          const model::check_definition& wanted,
-                          const health::settings&,
-                          praetor::io::probe_callback done) {
+  if (const auto& between = parts.rules->injected.cluster_client)
+    context.cluster = between(system_, context.cluster);
+  context.lan = prober_;
+  context.on_reload = [] { return std::vector<std::string>(); };
+  context.on_leave = [] {};
+  context.store = adopt(system_.spawn(
+      local_store, std::make_shared<local_files>(
+                       std::make_shared<borrowed_disk>(*parts.disk),
+                       parts.config.data_dir)));
+  context.start_probe = [&net, rules = parts.rules, number = parts.number](
+                            const model::check_definition& wanted,
+                            const health::settings&,
+                            praetor::io::probe_callback done) {
     net.at_server(number, net.now() + probe_time,
                   [rules, number, id = wanted.id, done = std::move(done)] {
                     done({rules->targets(number, id), "looked"});
                   });
     return praetor::io::probe();
   };
-  made->carrier = parts.carrier;
-  parts.rules->equip(parts.number, *made);
-  agent_ =
-      adopt(io::spawn_on(system_, nullptr, actors::agent, std::move(made)));
-  caf::anon_send(parts.core.cluster, at::subscribe::value,
-                 caf::actor_cast<leadership_listener_actor>(agent_));
-  // Hosts do not reboot in a simulation, and every stop counts as short.
-  parts.kept.has_run_recently =
-      parts.config.checks_policy.status_max_age > span{};
-  caf::anon_send(
-      agent_, at::reload::value,
-      local_definitions{{}, {}, facts->node, false, std::move(parts.kept)});
+  parts.rules->equip(parts.number, context);
+}
+
+const agent_actor& member::agent() const {
+  return services_->own;
+}
+
+const cluster_client_actor& member::cluster() const {
+  return services_->core.cluster;
+}
+
+const dns_responder_actor& member::dns() const {
+  return services_->dns.responder;
+}
+
+http_session_actor member::open_session() {
+  const auto* services = &services_->per_loop.front()->services;
+  auto session = io::spawn_on(system_, nullptr, http_session, services);
+  if (sessions_.size() == sessions_.capacity())
+    std::erase_if(sessions_, [](auto& known) { return !known.lock(); });
+  sessions_.push_back(caf::actor_cast<caf::weak_actor_ptr>(session));
+  return session;
+}
+
+void member::reload(agent_config config) {
+  auto services = std::exchange(config.services, {});
+  auto checks = std::exchange(config.checks, {});
+  services_->live_config->store(std::make_shared<const agent_config>(config));
+  services_->configure(config, std::move(services), std::move(checks));
+}
+
+void member::prepare_stop() {
+  caf::anon_send(agent(), at::stop::value);
+  if (services_->last_answers)
+    std::ignore = services_->last_answers->save();
 }
 
 void member::ask(http::agent::request what) {
   http::agent_action action;
   action.request = std::move(what);
-  system_.spawn([agent = agent_, action](caf::event_based_actor* self) {
+  system_.spawn([agent = agent(), action](caf::event_based_actor* self) {
     request(self, agent, at::call::value, action)
         .then([](const http::rendered_ptr&) {}, [](caf::error&) {});
   });
 }
 
 void member::leave(std::function<void()> done) {
+  services_->core.readers->shutdown.set_leaving();
   system_.spawn([prober = prober_, done](caf::event_based_actor* self) {
     request(self, prober, at::leave::value)
         .then([done](bool) { done(); }, [](caf::error&) {});
@@ -175,14 +222,30 @@ void member::leave(std::function<void()> done) {
 }
 
 void member::end() {
-  for (auto& one : actors_)
-    caf::anon_send_exit(one, caf::exit_reason::kill);
+  on_stop_();
+  for (auto& session : std::exchange(sessions_, {}))
+    if (auto alive = session.lock())
+      caf::anon_send_exit(alive, caf::exit_reason::kill);
+  const auto& serving = services_->per_loop.front()->services;
+  adopt(agent());
+  adopt(cluster());
+  adopt(dns());
+  adopt(services_->dns.of_other_nodes);
+  adopt(services_->rpc_server);
+  adopt(services_->access.housekeeper);
+  adopt(serving.watches);
+  adopt(serving.snapshot_archiver);
+  if (serving.views)
+    adopt(serving.views->actor());
+  for (auto& actor : actors_)
+    if (actor)
+      caf::anon_send_exit(actor, caf::exit_reason::kill);
   actors_.clear();
 }
 
 result<model::kept_local> read_kept(storage::disk& from,
                                     const std::string& data_dir) {
-  return local_files(borrow(from), data_dir).load();
+  return local_files(std::make_shared<borrowed_disk>(from), data_dir).load();
 }
 
 std::string host_of(const std::string& subnet, std::size_t number) {

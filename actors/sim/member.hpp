@@ -1,9 +1,9 @@
 #pragma once
 
 // The part of a simulated node beside Raft and the state: its gossip member,
-// the reconciler between members and catalogue, and the agent with its services
-// and checks. They are the actors of a real node, on the simulated network,
-// disk and clock.
+// the reconciler between members and catalogue, and the `node_services` that
+// serve its clients. They are the actors of a real node, on the simulated
+// network, disk and clock.
 
 #include "actors/agent/agent.hpp"
 #include "actors/gossip/prober.hpp"
@@ -12,7 +12,14 @@
 #include "actors/sim/faults/injected_faults.hpp"
 #include "actors/sim/node_clock.hpp"
 
+namespace praetor::actors {
+class node_services;
+} // namespace praetor::actors
+
 namespace praetor::actors::sim {
+
+/// The wall clock when a node's monotonic clock read zero.
+inline constexpr wall_ns default_day_one = 1'700'000'000'000'000'000;
 
 /// The current result of a check on that node.
 using target_status =
@@ -28,11 +35,10 @@ struct member_settings {
   injected_faults injected;
   gossip::settings gossip = quick_gossip();
 
-  // -- for a lab, which connects nodes to the world outside; each gets a number
+  // -- for labs and applications, which use the nodes; each gets a number
   std::function<void(std::size_t, agent_context&)> equip = [](auto, auto&) {};
-  std::function<void(std::size_t, serving_parts&,
-                     std::shared_ptr<shared_state>)>
-      on_start = [](auto, auto&, auto) {};
+  std::function<void(std::size_t, serving_parts&)> on_start = [](auto, auto&) {
+  };
   std::function<void(std::size_t)> on_stop = [](auto) {};
 };
 
@@ -45,34 +51,44 @@ struct member_parts {
   node_clock* time = nullptr;
   storage::disk* disk = nullptr;
   model::kept_local kept; // registrations from earlier lives
-  server core; // a client node has only the cluster client and the readers
-  io::carrier* carrier = nullptr; // only of a server
-  bool has_history = false;       // the server belongs to a cluster already
+  server core;            // empty on a client node
+  io::carrier* carrier = nullptr;
+  std::function<wall_ns()> wall;
+  bool has_history = false; // the server belongs to a cluster already
   std::uint64_t seed = 0;
 };
 
 class member {
 public:
   explicit member(member_parts parts);
+  ~member();
   member(const member&) = delete;
   member& operator=(const member&) = delete;
 
   const gossip::core& core() const { return *core_; }
-  const agent_actor& agent() const { return agent_; }
+  const agent_actor& agent() const;
+  /// Forwards requests to the servers, or to the leader.
+  const cluster_client_actor& cluster() const;
+  const dns_responder_actor& dns() const;
+  /// Spawns the session of a new HTTP connection, which ends with the node.
+  http_session_actor open_session();
+  void reload(agent_config config);
+  /// What a signal makes a real node save. The world must settle afterwards.
+  void prepare_stop();
   /// Sends a request to the agent as HTTP would, without waiting for the
   /// answer.
   void ask(http::agent::request what);
   /// Leaves the pool, and calls `done` when the others have had time to hear
   /// it.
   void leave(std::function<void()> done);
-  /// Ends the actors when the world next settles.
+  /// Ends the actors when the world next settles, which this must outlive.
   void end();
 
 private:
   void spawn_prober(member_parts& parts, prng& chance);
   bootstrapper_actor spawn_bootstrapper(const member_parts& parts);
   void spawn_keeper(const member_parts& parts);
-  void spawn_agent(member_parts& parts, prng& chance);
+  void equip_agent(const member_parts& parts, agent_context& context);
   template <class Handle>
   Handle adopt(Handle made) {
     actors_.push_back(caf::actor_cast<caf::strong_actor_ptr>(made));
@@ -82,7 +98,9 @@ private:
   caf::actor_system& system_;
   const gossip::core* core_ = nullptr;
   gossip_prober_actor prober_;
-  agent_actor agent_;
+  std::function<void()> on_stop_;
+  std::unique_ptr<node_services> services_;
+  std::vector<caf::weak_actor_ptr> sessions_; // some have ended
   std::vector<caf::strong_actor_ptr> actors_;
 };
 

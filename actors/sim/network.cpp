@@ -187,6 +187,8 @@ void network::submit(sender from, std::size_t to, caf::atom_value name,
   if (!is_alive(from))
     return;
   PRAETOR_ASSERT(what.stages.empty() && !what.mid.is_response());
+  if (on_vote && what.content().match_elements<raft::request_vote_reply>())
+    on_vote(from.server, what.content().get_as<raft::request_vote_reply>(0));
   letter one{from, to, stations_[to].life};
   one.name = name;
   if (what.mid.is_request()) {

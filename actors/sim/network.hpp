@@ -15,6 +15,7 @@
 #include "actors/transport/carrier.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "protocol/base/prng.hpp"
+#include "protocol/raft/messages.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/mailbox_element.hpp>
@@ -148,6 +149,8 @@ public:
 
   /// Called for each message as it is sent.
   std::function<void(const passage&)> on_message;
+  std::function<void(std::size_t voter, const raft::request_vote_reply&)>
+      on_vote;
 
   // -- for those who deliver messages themselves ------------------------------
 

@@ -1,11 +1,9 @@
 #include "actors/sim/node.hpp"
 
-#include "actors/dns/dns_responder.hpp"
 #include "actors/serving/blocking_queries.hpp"
-#include "actors/serving/rpc/rpc_server.hpp"
-#include "actors/serving/rpc/server_client.hpp"
-#include "actors/serving/views/record_reads.hpp"
+#include "actors/sim/borrowed_disk.hpp"
 #include "actors/sim/faults/interceptor.hpp"
+#include "storage/disk/hard_state.hpp"
 #include "storage/disk/wal_format.hpp"
 
 #include <caf/exit_reason.hpp>
@@ -16,37 +14,6 @@ namespace {
 
 // Only the last batches of a log can be lost unnoticed.
 constexpr std::size_t batches_known_min = 4096;
-
-// Lends the disk to actors that want to own one. It outlives them.
-class borrowed_disk final : public storage::disk {
-public:
-  explicit borrowed_disk(storage::disk& from) : from_(from) {}
-
-  result<std::unique_ptr<storage::file>>
-  open(const std::string& path, storage::open_mode mode) override {
-    return from_.open(path, mode);
-  }
-  result<std::string> read_all(const std::string& path,
-                               std::size_t size_max) override {
-    return from_.read_all(path, size_max);
-  }
-  status rename(const std::string& from, const std::string& to) override {
-    return from_.rename(from, to);
-  }
-  status remove(const std::string& path) override { return from_.remove(path); }
-  result<std::vector<std::string>> list(const std::string& directory) override {
-    return from_.list(directory);
-  }
-  status create_directory(const std::string& directory) override {
-    return from_.create_directory(directory);
-  }
-  status sync_directory(const std::string& directory) override {
-    return from_.sync_directory(directory);
-  }
-
-private:
-  storage::disk& from_;
-};
 
 template <class Handle>
 caf::strong_actor_ptr strong(const Handle& one) {
@@ -108,10 +75,9 @@ status node::start(const server_list& others) {
   parts.writers_have_threads = false;
   parts.own_name = name();
   parts.remembered = chosen_.remembered;
-  parts.time_of_day = parts.wall = [this] {
-    return chosen_.day_one +
-           (clock.now().time_since_epoch() + wall_step).count();
-  };
+  parts.time_of_day = parts.wall = [this] { return wall_time(); };
+  if (auto quota = chosen_.config.limits.storage_quota_bytes; quota > 0)
+    parts.storage_quota = quota;
   parts.interpose = [this](server& made) { interpose(made); };
   handles_ = spawn_server(std::move(parts));
   adopt(strong(handles_.raft));
@@ -154,8 +120,6 @@ void node::interpose(server& made) {
 void node::spawn_client_api() {
   auto& system = net_.system();
   answers_ = std::make_unique<response_cache>(handles_.readers);
-  answers_->use_records(
-      std::make_shared<record_reader>(clock, record_bytes_limit(0)));
   watches_ = io::spawn_on(system, nullptr, blocking_queries, answers_.get(),
                           static_cast<actors::clock*>(&clock), chance_.next());
   caf::anon_send(watches_, at::subscribe::value, handles_.keeper);
@@ -189,37 +153,9 @@ void node::spawn_member(model::kept_local kept, bool has_history) {
   parts.core = handles_;
   parts.carrier = carrier_.get();
   parts.has_history = has_history;
+  parts.wall = [this] { return wall_time(); };
   parts.seed = chance_.next();
   member_ = std::make_unique<member>(std::move(parts));
-  spawn_rpc_server();
-}
-
-// Answers the requests of client nodes, which send no DNS queries here.
-void node::spawn_rpc_server() {
-  auto& system = net_.system();
-  auto node_context = std::make_shared<http::node_context>();
-  node_context->node_name = name();
-  serving_ = {};
-  serving_.readers = answers_.get();
-  serving_.time = &clock;
-  serving_.node_context = std::move(node_context);
-  serving_.watches = watches_;
-  serving_.cluster = handles_.cluster;
-  serving_.raft = handles_.raft;
-  serving_.agent = member_->agent();
-  serving_.coordinates = handles_.coordinates;
-  chosen_.members->on_start(chosen_.number, serving_, handles_.readers);
-  auto parts = std::make_shared<rpc_server_parts>();
-  parts->with = &serving_;
-  parts->dns = io::spawn_on(system, nullptr, dns_responder,
-                            std::make_shared<const dns::settings>(),
-                            handles_.readers, chance_.next(), dns_helpers());
-  adopt(strong(parts->dns));
-  auto made = io::spawn_on(system, nullptr, rpc_server, std::move(parts));
-  adopt(strong(made));
-  carrier_->offer(rpc_server_name, caf::actor_cast<caf::actor>(made));
-  carrier_->offer(cluster_client_name,
-                  caf::actor_cast<caf::actor>(handles_.cluster));
 }
 
 void node::crash(storage::simulated_disk::crash_options how) {
@@ -229,11 +165,8 @@ void node::crash(storage::simulated_disk::crash_options how) {
   for (auto& one : ours_)
     caf::anon_send_exit(one, caf::exit_reason::kill);
   ours_.clear();
-  if (member_) {
+  if (member_)
     member_->end();
-    chosen_.members->on_stop(chosen_.number);
-  }
-  member_.reset();
   for (auto& some : saves_)
     some.clear();
   unapplied_.clear();
@@ -349,6 +282,22 @@ void node::ask(asked_ptr what) {
 const std::string& node::name() const {
   auto& given = chosen_.config.node_name;
   return given.empty() ? chosen_.id : given;
+}
+
+wall_ns node::wall_time() const {
+  return chosen_.day_one + (clock.now().time_since_epoch() + wall_step).count();
+}
+
+// Recovery repairs files, so it runs on a copy.
+raft::hard_state node::durable_hard_state() const {
+  const auto directory = chosen_.config.data_dir + "/raft";
+  storage::simulated_disk copy;
+  std::ignore = copy.create_directory(directory);
+  for (const auto& path : disk.paths())
+    if (path.starts_with(directory + "/hard_state"))
+      copy.plant(path, disk.durable_contents(path));
+  auto recovered = storage::hard_state_files::open(copy, directory);
+  return recovered ? recovered->state : raft::hard_state{};
 }
 
 bool node::has_given_up() const {

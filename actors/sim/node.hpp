@@ -38,7 +38,7 @@ struct node_options {
   span clock_reads = std::chrono::hours(1);
   std::int64_t drift_ppm = 0;
   /// The calendar when its clock read zero.
-  wall_ns day_one = 1'700'000'000'000'000'000;
+  wall_ns day_one = default_day_one;
   std::size_t segment_bytes = lab_segment_bytes;
   storage::journal_bounds remembered;
   /// For a server with gossip and an agent; null for one without.
@@ -99,11 +99,13 @@ public:
   /// Null when the server is down or its Raft peer has stopped.
   const raft::core* core() const;
   bool has_given_up() const;
+  /// The term and the vote that would survive a power failure.
+  raft::hard_state durable_hard_state() const;
   state_ptr newest() const;
   /// Grows with each state of this life.
   std::uint64_t state_version() const;
   /// Null when the server is down or has no member.
-  member* own() const { return member_.get(); }
+  member* own() const { return is_up() ? member_.get() : nullptr; }
 
   /// Valid while the server is up.
   const server& handles() const { return handles_; }
@@ -126,7 +128,7 @@ private:
   void interpose(server& made);
   void spawn_client_api();
   void spawn_member(model::kept_local kept, bool has_history);
-  void spawn_rpc_server();
+  wall_ns wall_time() const;
   void adopt(caf::strong_actor_ptr one) { ours_.push_back(std::move(one)); }
   void resume_applier();
   void run_save(bool is_snapshot);
@@ -146,7 +148,6 @@ private:
   blocking_queries_actor watches_;
   client_api_actor api_;
   std::unique_ptr<member> member_;
-  serving_parts serving_; // of the portal
   std::vector<caf::strong_actor_ptr> ours_;
   const raft::core* core_ = nullptr;
   std::deque<waiting_save> saves_[2]; // of the log, of snapshots

@@ -1,5 +1,6 @@
 #include "actors/sim/run.hpp"
 
+#include "actors/sim/applications/week.hpp"
 #include "actors/sim/check/agent_reads.hpp"
 #include "actors/sim/check/catalog_check.hpp"
 #include "actors/sim/check/history_facts.hpp"
@@ -60,6 +61,8 @@ world_options options_for(const run_options& chosen, const profile& faults,
   // Exact TTLs allow for less drift between two clocks than leases do.
   if (faults.has_sessions)
     options.drift_ppm_max = 1'000'000 / raft::ttl_clock::drift_divisor / 2;
+  if (faults.has_applications)
+    week::configure(options);
   return options;
 }
 
@@ -224,13 +227,13 @@ void check_history(world& one, run_result& result) {
   judge(facts.contradiction(true));
 }
 
-run_result run(const run_options& chosen) {
-  auto seed = chosen.world.seed ^ 0x5DEECE66Dull;
-  auto& from = chosen.faults ? *chosen.faults : profiles()[0];
-  run_result result;
-  auto* repeated =
-      chosen.world.nodes > 2 ? draw_sequence(from, ~seed) : nullptr;
-  world one(options_for(chosen, from, repeated, seed));
+namespace {
+
+// Injects the faults, and these events among them.
+using storm_starter = std::function<void(std::vector<storm_event>)>;
+
+void run_clients(world& one, const profile& from, std::uint64_t seed,
+                 const storm_starter& rage, run_result& result) {
   std::optional<workload> programs;
   std::optional<session_holders> holders;
   if (from.has_sessions)
@@ -238,13 +241,6 @@ run_result run(const run_options& chosen) {
   else if (from.has_members)
     programs.emplace(one, seed + 2);
   agent_reads readers(one);
-  auto began = one.time.now();
-  std::optional<recording> film;
-  if (chosen.records) {
-    film.emplace(one, server_names(one.size(), false));
-    if (chosen.on_record)
-      chosen.on_record(*film);
-  }
   if (one.begin()) {
     one.users().start();
     if (programs)
@@ -253,12 +249,7 @@ run_result run(const run_options& chosen) {
       holders->start();
     if (from.has_members)
       readers.start();
-    storm faults(one, from, repeated, seed);
-    if (chosen.rage)
-      chosen.rage(one, faults);
-    else
-      faults.rage(chosen.storm_time);
-    faults.end();
+    rage({});
     if (programs)
       programs->stop();
     if (holders)
@@ -276,6 +267,51 @@ run_result run(const run_options& chosen) {
     result.deeds = programs->deeds();
   if (holders)
     result.renewals = holders->renewals();
+}
+
+void run_applications(world& cluster, std::uint64_t seed,
+                      const storm_starter& rage, run_result& result) {
+  week applications(cluster, seed + 2);
+  if (!cluster.begin())
+    return;
+  applications.start();
+  if (cluster.is_sound())
+    rage(applications.events());
+  applications.check_convergence();
+  result.callers = applications.report();
+  if (cluster.is_sound())
+    check_recovery(cluster);
+}
+
+} // namespace
+
+run_result run(const run_options& chosen) {
+  auto seed = chosen.world.seed ^ 0x5DEECE66Dull;
+  auto& from = chosen.faults ? *chosen.faults : profiles()[0];
+  run_result result;
+  auto* repeated =
+      chosen.world.nodes > 2 ? draw_sequence(from, ~seed) : nullptr;
+  world one(options_for(chosen, from, repeated, seed));
+  auto began = one.time.now();
+  std::optional<recording> film;
+  if (chosen.records) {
+    film.emplace(one, server_names(one.size(), false));
+    if (chosen.on_record)
+      chosen.on_record(*film);
+  }
+  std::optional<storm> faults;
+  auto rage = [&](std::vector<storm_event> events) {
+    faults.emplace(one, from, repeated, seed, std::move(events));
+    if (chosen.rage)
+      chosen.rage(one, *faults);
+    else
+      faults->rage(chosen.storm_time);
+    faults->end();
+  };
+  if (from.has_applications)
+    run_applications(one, seed, rage, result);
+  else
+    run_clients(one, from, seed, rage, result);
   if (repeated)
     result.fault_sequence = repeated->name;
   result.violation = one.checks().violation();

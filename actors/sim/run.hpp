@@ -3,6 +3,7 @@
 // One run of the simulator: a storm of faults, the recovery, and the final
 // checks.
 
+#include "actors/sim/applications/report.hpp"
 #include "actors/sim/faults/faults.hpp"
 #include "actors/sim/recording.hpp"
 
@@ -33,6 +34,7 @@ struct run_result {
   std::uint64_t deeds = 0;      // requests of programs to their agents
   std::uint64_t renewals = 0;   // acknowledged to the holders of sessions
   recorded_run recorded;
+  caller_report callers;
   bool passed() const { return violation.empty(); }
 };
 

@@ -3,8 +3,6 @@
 #include "actors/base/log_line.hpp"
 #include "actors/messages/type_table.hpp"
 
-#include <set>
-
 namespace praetor::actors::sim {
 namespace {
 
@@ -74,6 +72,10 @@ world::world(world_options chosen)
     addresses.push_back(host_of(chosen_.subnet, i) + ":8300");
   net_ = std::make_unique<network>(*system_, time, kept, chance_.next(),
                                    std::move(addresses));
+  if (chosen_.is_audited)
+    net_->on_vote = std::bind_front(&world::check_vote, this);
+  if (chosen_.is_audited && chosen_.has_members)
+    machine_.emplace(~chosen_.seed).set_time(time.now(), default_day_one);
   shuffles_ = chance_.below(2) == 0;
   make_nodes();
   users_ = std::make_unique<clients>(time, *net_, nodes_, *checks_,
@@ -131,6 +133,7 @@ void world::make_agents() {
     chosen_.adjust(one);
     agents_.push_back(std::make_unique<agent_node>(
         *net_, i, one.id, one.config, member_rules_, chance_.next()));
+    agents_.back()->day_one = one.day_one;
     clocks_.push_back(&agents_.back()->clock);
   }
 }
@@ -145,6 +148,7 @@ world::~world() {
   time.clear();
   net_->clear();
   settle();
+  time.clear(); // closing a connection schedules an event
   users_.reset();
 }
 
@@ -153,6 +157,8 @@ world::~world() {
 // CAF's test scheduler runs actors in the order in which they became ready.
 // Threads do not promise that, so half of the seeds pick any that is ready.
 void world::settle() {
+  if (machine_)
+    machine_->set_time(time.now(), default_day_one);
   auto& jobs = scheduler_->jobs;
   job_queue unit(*system_, jobs);
   std::uint64_t steps = 0;
@@ -319,50 +325,6 @@ std::optional<std::size_t> world::leader() const {
   return found;
 }
 
-void world::note_situations(const char* fault) {
-  using enum situation;
-  std::set<situation> now = {any};
-  auto note = [&](bool is_so, situation which) {
-    if (is_so)
-      now.insert(which);
-  };
-  std::size_t leaders = 0;
-  for (auto& one : nodes_) {
-    auto* core = one->core();
-    note(!core, server_down);
-    note(one->is_paused(), paused);
-    note(one->disk.room().has_value(), disk_full);
-    for (auto& other : nodes_)
-      note(net_->is_cut(one->number(), other->number()), cut);
-    if (!core)
-      continue;
-    bool leads = core->is_leader();
-    leaders += leads ? 1 : 0;
-    note(!leads && core->current_role() != raft::role::follower, election);
-    note(leads && core->is_transferring(), transfer);
-    note(leads && core->last_index() > core->commit_index(), uncommitted);
-    note(core->last_index() > core->saved_index(), unsaved);
-    note(core->reads_waiting() > 0, reads);
-    for (auto& [id, follower] : core->followers())
-      note(follower.how == raft::sending::snapshot, snapshot);
-  }
-  note(leaders == 0, no_leader);
-  note(leaders > 1, two_leaders);
-  for (auto one : now)
-    kept.counts.covered.count(fault, one);
-}
-
-void world::note_fault(const char* name, const std::string& detail) {
-  ++kept.counts.faults[name];
-  note_situations(name);
-  if (on_fault)
-    on_fault(name);
-  kept.note(time.now(), '!', kept.counts.faults[name]);
-  kept.line(time.now(), [&] {
-    return "fault: " + std::string(name) + (detail.empty() ? "" : " ") + detail;
-  });
-}
-
 void world::crash(std::size_t which,
                   storage::simulated_disk::crash_options how) {
   if (!nodes_[which]->is_up())
@@ -458,6 +420,30 @@ void world::start_agent(std::size_t which) {
   if (!ok)
     checks_->violate("agent " + std::to_string(which) +
                      " failed to start: " + ok.failure().text);
+}
+
+void world::replace_servers() {
+  for (auto& server : nodes_) {
+    crash(server->number(), {});
+    server->lose_disk(server->id() + "+");
+    damaged_[server->number()] = lost_[server->number()] = false;
+    start_later(server->number(), restart_max);
+  }
+  checks_->forget_history(journal_of(chosen_));
+}
+
+// A voter that forgets its vote may elect a second leader (Raft paper, section
+// 5.2). That also takes a crash at the right moment, which seeds rarely have.
+void world::check_vote(std::size_t voter,
+                       const raft::request_vote_reply& vote) {
+  if (!vote.granted || vote.trial || damaged_[voter])
+    return;
+  auto saved = at(voter).durable_hard_state();
+  if (saved.current < vote.in_term ||
+      (saved.current == vote.in_term && saved.voted_for != vote.to))
+    checks_->violate(
+        "server " + std::to_string(voter) + " sent a vote in term " +
+        std::to_string(vote.in_term.value) + " that is not on its disk");
 }
 
 void world::heal() {

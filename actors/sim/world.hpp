@@ -6,6 +6,7 @@
 
 #include "actors/sim/agent_node.hpp"
 #include "actors/sim/clients/client.hpp"
+#include "actors/sim/machine.hpp"
 
 #include <caf/actor_system_config.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
@@ -31,7 +32,8 @@ struct world_options {
   bool restarts_itself = true;
   /// Gets the trace as text.
   trace::line_sink lines;
-  /// The checks of safety keep the whole log, which a lab has no room for.
+  /// The checks of safety keep the whole log, which a lab has no room for. A
+  /// lab also has the machine's own wall clock and random numbers.
   bool is_audited = true;
   std::string subnet = "10.0.0.";
   /// Has the last word on each node. Of a client node, only the id and the
@@ -106,6 +108,8 @@ public:
   void crash_agent(std::size_t which,
                    storage::simulated_disk::crash_options how);
   void start_agent(std::size_t which);
+  /// Destroys all servers with their disks, and starts new ones in their place.
+  void replace_servers();
   /// Ends all faults and starts all nodes that are down.
   void heal();
 
@@ -131,12 +135,14 @@ private:
   next_event find_next();
   void settle();
   void note_situations(const char* fault);
+  void check_vote(std::size_t voter, const raft::request_vote_reply& vote);
   void bury(std::size_t which);
   void on_corrupt(std::size_t which, const error& why);
   server_list everybody() const;
 
   world_options chosen_;
   prng chance_;
+  std::optional<simulated_machine> machine_;
   system_config config_;
   std::unique_ptr<caf::actor_system> system_;
   caf::scheduler::test_coordinator* scheduler_ = nullptr;

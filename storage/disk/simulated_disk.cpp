@@ -332,6 +332,10 @@ std::string simulated_disk::contents(const std::string& path) const {
   return found->second->now;
 }
 
+std::string simulated_disk::durable_contents(const std::string& path) const {
+  return names_.at(path)->durable;
+}
+
 void simulated_disk::plant(const std::string& path, std::string bytes) {
   directories_.insert(directory_of(path));
   auto made = std::make_shared<node>(node{bytes, bytes, {}});

@@ -119,6 +119,8 @@ public:
   /// The paths of all files, sorted.
   std::vector<std::string> paths() const;
   std::string contents(const std::string& path) const;
+  /// What a power failure would leave of the file.
+  std::string durable_contents(const std::string& path) const;
   /// Creates a file that is durable at once.
   void plant(const std::string& path, std::string bytes);
 

@@ -12,7 +12,6 @@
 #include "http/records/render_records.hpp"
 
 #include <caf/event_based_actor.hpp>
-#include <deque>
 #include <doctest/doctest.h>
 #include <span>
 #include <spdlog/spdlog.h>
@@ -34,18 +33,20 @@ struct watcher {
   modify_index deleted_at = 0; // the token is gone from this index on
 };
 
-sim::world_options options_for(std::uint64_t seed) {
+sim::world_options options_for(std::uint64_t seed, bool has_acls = false) {
   spdlog::set_level(spdlog::level::off);
   sim::world_options options;
   options.seed = seed;
   options.nodes = 3;
   options.has_members = true;
   options.agents = 1;
+  options.adjust = [has_acls](sim::node_options& node) {
+    node.config.acl.enabled = has_acls;
+  };
   return options;
 }
 
 struct scenario {
-  std::deque<access_control> controls; // they outlive the servers
   sim::world cluster;
   prng chance;
   std::shared_ptr<agent_cache> views;
@@ -59,13 +60,11 @@ struct scenario {
   std::set<modify_index> compared;
 
   explicit scenario(std::uint64_t seed, bool has_acls = false)
-      : cluster(options_for(seed)), chance(seed), lists_keys(seed % 2 == 0) {
+      : cluster(options_for(seed, has_acls)), chance(seed),
+        lists_keys(seed % 2 == 0) {
     cluster.on_event = [this] { note_states(); };
     cluster.member_rules().on_start = [this, has_acls](std::size_t number,
-                                                       serving_parts& with,
-                                                       const auto& state) {
-      if (number < cluster.size() && has_acls)
-        enable_acls(with, state);
+                                                       serving_parts& with) {
       if (number < cluster.size())
         return;
       auto parts = with;
@@ -97,20 +96,6 @@ struct scenario {
     caf::anon_send_exit(batcher, caf::exit_reason::kill);
     if (views)
       caf::anon_send_exit(views->actor(), caf::exit_reason::kill);
-  }
-
-  void enable_acls(serving_parts& with,
-                   const std::shared_ptr<shared_state>& state) {
-    with.access = &controls.emplace_back(
-        access_rules(), std::make_shared<token_store>(own_tokens()), with.time);
-    auto context = std::make_shared<http::node_context>(*with.node_context);
-    context->acl = true;
-    with.node_context = std::move(context);
-    // The server's actors already have the address of this cache.
-    std::destroy_at(with.readers);
-    std::construct_at(with.readers, state, with.access);
-    with.readers->use_records(
-        std::make_shared<record_reader>(*with.time, record_bytes_limit(0)));
   }
 
   /// Repeats the change until it is applied, and then sets `index`.

@@ -187,11 +187,12 @@ TEST_CASE("a hunt names the seed that ends its process" *
 TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
   const std::map<std::string_view, std::uint64_t> pinned = {
-      {"everything", 0xa03d7900e5c48746}, {"calm", 0x8b31b505eb689008},
-      {"lossy", 0xe50f94df73f76aa3},      {"partitions", 0x8c04060179c7ece4},
-      {"crashes", 0x44b20e4a0720d6e2},    {"disks", 0xe3ad57c982bde455},
-      {"clocks", 0xfacc70b95fb2fed1},     {"members", 0x7b42db0785f50426},
-      {"sessions", 0x229cdf5017021243},   {"backlog", 0x6a1f4b0cdfe6482e},
+      {"everything", 0xa03d7900e5c48746},   {"calm", 0x8b31b505eb689008},
+      {"lossy", 0x230432d776d7afb1},        {"partitions", 0x8c04060179c7ece4},
+      {"crashes", 0x44b20e4a0720d6e2},      {"disks", 0xe3ad57c982bde455},
+      {"clocks", 0xfacc70b95fb2fed1},       {"members", 0x79d22ee7a4aca5fa},
+      {"sessions", 0xd60a6b06af2c8dc7},     {"backlog", 0x6a1f4b0cdfe6482e},
+      {"applications", 0x30430a728863a139},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

@@ -18,4 +18,13 @@ inline actors::sim::hunt_options short_runs() {
   return chosen;
 }
 
+/// The same for a minute of the profile `applications` with three servers.
+inline actors::sim::hunt_options application_runs() {
+  auto options = short_runs();
+  options.each.faults = actors::sim::find_profile("applications");
+  options.each.storm_time = std::chrono::minutes(1);
+  options.each.world.nodes = 3;
+  return options;
+}
+
 } // namespace praetor::tests

@@ -83,6 +83,15 @@ void auditor::on_adopt(std::size_t which, const state_ptr& what) {
             number_text(reached()));
 }
 
+void auditor::forget_history(const storage::journal_bounds& remembered) {
+  entries_.clear();
+  digests_.clear();
+  leaders_.clear();
+  changes_.clear();
+  reference_ = storage::state();
+  reference_.journal.set_bounds(remembered);
+}
+
 void auditor::learn(const raft::entry& one, term in_term) {
   if (!entries_.empty() && one.in_term < entries_.back().entry.in_term)
     violate("entry " + number_text(one.index.value) +
@@ -96,6 +105,8 @@ void auditor::learn(const raft::entry& one, term in_term) {
     digests_[at] = digest(reference_);
   if (at % lock_check_stride == 0)
     check_locks();
+  if (on_entry)
+    on_entry();
 }
 
 void auditor::apply(known& one) {
@@ -113,6 +124,7 @@ void auditor::apply(known& one) {
     }
   }
   reference_.applied = at;
+  one.shown_index = storage::newest_index(reference_);
 }
 
 void auditor::note_keys(const model::change_set& changes, modify_index at) {
@@ -235,11 +247,13 @@ void auditor::on_acknowledged(const std::string& bytes,
                               const model::outcome& told) {
   if (told.index == 0)
     return; // refused before it got into the log
-  if (told.index > reached())
+  auto found =
+      std::ranges::lower_bound(entries_, told.index, {}, &known::shown_index);
+  if (found == entries_.end())
     return violate(
         "a write was acknowledged at index " + number_text(told.index) +
         ", but the highest applied index is " + number_text(reached()));
-  auto& there = entries_[told.index - 1];
+  auto& there = *found;
   auto logged = model::decode_logged(there.entry.bytes());
   if (!logged || model::encode(logged->what) != bytes)
     return violate("the write acknowledged at index " +

@@ -35,6 +35,10 @@ public:
   void on_adopt(std::size_t which, const state_ptr& what) override;
   /// After every step of this server.
   void look_at(const node& one);
+  /// All servers were replaced, so a new log begins.
+  void forget_history(const storage::journal_bounds& remembered);
+  /// Called when `reference` has applied an entry.
+  std::function<void()> on_entry;
 
   // -- what clients were told
   /// A write was answered. `bytes` is the proposed command.
@@ -58,6 +62,7 @@ private:
     term committed_by; // committed in this term or an earlier one
     bool accepted = false;
     errc failure = errc::ok;
+    modify_index shown_index = 0; // a restore can raise it above the log's
   };
   struct server {
     modify_index next = 1; // to be applied

@@ -25,9 +25,6 @@ constexpr span apply_stall_max = 5s;
 
 constexpr std::int64_t drift_max = 5'000;
 
-// One in so many faults is the sequence instead.
-constexpr std::uint64_t sequence_odds = 5;
-
 constexpr std::array fault_names = {
     "cut",       "split",      "isolate",      "bridge",       "one_way",
     "flap",      "clog",       "crash",        "crash_leader", "crash_in_save",
@@ -40,83 +37,20 @@ static_assert(fault_names.size() == static_cast<std::size_t>(slow_apply) + 1);
 // The files of Raft: term, vote, log and snapshots.
 constexpr const char* data_prefix = "/data/raft/";
 
-std::vector<fault_kind>
-joined(std::initializer_list<std::vector<fault_kind>> x) {
-  std::vector<fault_kind> all;
-  for (auto& some : x)
-    all.insert(all.end(), some.begin(), some.end());
-  return all;
-}
-
-const std::vector<fault_kind>& paths() {
-  static const std::vector<fault_kind> all{cut,     split, isolate, bridge,
-                                           one_way, flap,  clog};
-  return all;
-}
-const std::vector<fault_kind>& ends() {
-  static const std::vector<fault_kind> all{
-      crash, crash_leader, crash_in_save, crash_all, pause, pause_leader};
-  return all;
-}
-const std::vector<fault_kind>& disk_faults() {
-  static const std::vector<fault_kind> all{
-      sync_error, call_error,    read_error, full_disk,
-      slow_disk,  crash_in_save, bit_rot,    stray_write};
-  return all;
-}
-const std::vector<fault_kind>& clock_faults() {
-  static const std::vector<fault_kind> all{leap, drift, pause, pause_leader};
-  return all;
-}
-
 } // namespace
 
 std::string_view name_of(fault_kind kind) {
   return fault_names.at(static_cast<std::size_t>(kind));
 }
 
-const std::vector<profile>& profiles() {
-  static const std::vector<profile> all{
-      {"everything", "all network, crash, disk and clock faults", true,
-       joined({paths(), ends(), disk_faults(), clock_faults(), {transfer}})},
-      {"calm", "no faults", false, {}},
-      {"lossy", "lost, duplicated, delayed and reordered messages", true, {}},
-      {"partitions", "network partitions and one-way link failures", true,
-       joined({paths(), {transfer}})},
-      {"crashes", "server crashes and pauses", false, ends()},
-      {"disks", "I/O errors, torn writes, full disks and slow disks", false,
-       joined({disk_faults(), {crash, crash_leader}})},
-      {"clocks", "clock jumps, clock drift and pauses", false, clock_faults()},
-      {"members", "partitions and crashes, with gossip and client agents", true,
-       joined({paths(),
-               {crash, crash_leader, crash_all, pause, pause_leader, transfer,
-                crash_agent, pause_agent}}),
-       true},
-      {"sessions",
-       "agents hold sessions; restarts, partitions, wall clock steps",
-       false,
-       {isolate, split, crash_all, pause_leader, transfer, crash_agent,
-        wall_step},
-       true,
-       true},
-      {"backlog",
-       "appliers that lag by seconds, with partitions and crashes",
-       false,
-       {slow_apply, slow_apply, isolate, crash, crash_leader, transfer}},
-  };
-  return all;
-}
-
-const profile* find_profile(std::string_view name) {
-  for (auto& one : profiles())
-    if (name == one.name)
-      return &one;
-  return nullptr;
-}
-
 storm::storm(world& where, const profile& from, const fault_sequence* repeated,
-             std::uint64_t seed)
-    : world_(where), first_chance_(seed), chance_(seed), sequence_(repeated) {
+             std::uint64_t seed, std::vector<storm_event> events)
+    : world_(where), first_chance_(seed), chance_(seed), sequence_(repeated),
+      events_(std::move(events)) {
+  if (!events_.empty()) {
+    draw_week(from);
+    return;
+  }
   // A run has only some of the kinds, so that those often coincide.
   for (auto kind : from.kinds)
     if (chance_.below(3) != 0)
@@ -125,6 +59,22 @@ storm::storm(world& where, const profile& from, const fault_sequence* repeated,
   lasting_ = some(100ms, 3s);
   if (from.has_bad_weather)
     draw_weather();
+}
+
+// Applications take seconds to react, so their faults are rarer and longer.
+void storm::draw_week(const profile& from) {
+  const auto rarity = 2 + chance_.below(3);
+  for (const auto& event : events_)
+    if (chance_.below(rarity) == 0)
+      odds_.push_back({{}, 1 + chance_.below(event.is_rare ? 4 : 16), &event});
+  for (auto kind : from.kinds)
+    if (chance_.below(2 * rarity) == 0)
+      odds_.push_back({kind, 1 + chance_.below(6)});
+  interval_ = some(500ms, 3s);
+  lasting_ = some(1s, 15s);
+  if (chance_.below(4) == 0)
+    draw_weather();
+  sequence_odds_ *= 6;
 }
 
 span storm::some(span least, span most) {
@@ -153,17 +103,17 @@ std::size_t storm::leader_or_anyone() {
   return leads ? *leads : anyone();
 }
 
-fault_kind storm::draw() {
+const storm::weight& storm::draw() {
   std::uint64_t total = 0;
   for (auto& one : odds_)
     total += one.odds;
   auto place = chance_.below(total);
   for (auto& one : odds_) {
     if (place < one.odds)
-      return one.kind;
+      return one;
     place -= one.odds;
   }
-  return odds_.back().kind;
+  return odds_.back();
 }
 
 void storm::rage(span time, const trace::line_sink& tell) {
@@ -182,13 +132,13 @@ void storm::rage(span time, const trace::line_sink& tell) {
       tell("wait " + format_duration(wait) + "\n");
     if (!world_.run_for(wait))
       return;
-    if (sequence_ && chance_.below(sequence_odds) == 0) {
+    if (sequence_ && chance_.below(sequence_odds_) == 0) {
       announce(sequence_->name);
       perform_sequence();
     } else if (!odds_.empty()) {
-      auto kind = draw();
-      announce(name_of(kind));
-      strike(kind);
+      const auto& [kind, odds, event] = draw();
+      announce(event ? event->name : name_of(kind));
+      event ? strike(*event) : strike(kind);
     }
   }
 }
@@ -196,13 +146,16 @@ void storm::rage(span time, const trace::line_sink& tell) {
 std::string storm::repeat(const std::string& fault, std::uint64_t draws) {
   auto known = std::ranges::find(fault_names, fault);
   bool is_sequence = sequence_ && fault == sequence_->name;
-  if (known == fault_names.end() && !is_sequence)
+  auto event = std::ranges::find(events_, fault, &storm_event::name);
+  if (known == fault_names.end() && !is_sequence && event == events_.end())
     return "unknown fault for this seed: \"" + fault + "\"";
   chance_ = first_chance_;
   for (std::uint64_t i = 0; i < draws; ++i)
     chance_.next();
   if (is_sequence)
     perform_sequence();
+  else if (event != events_.end())
+    strike(*event);
   else
     strike(static_cast<fault_kind>(known - fault_names.begin()));
   chance_.next(); // the time until the next fault
@@ -228,6 +181,11 @@ void storm::later(span delay, timeline::work what) {
                       if (scene == scene_)
                         what();
                     });
+}
+
+void storm::strike(const storm_event& event) {
+  world_.note_fault(event.name);
+  event.happen(chance_);
 }
 
 void storm::strike(fault_kind kind) {

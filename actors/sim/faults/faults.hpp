@@ -51,6 +51,8 @@ struct profile {
   bool has_members = false;
   /// The client agents' nodes hold sessions instead of services.
   bool has_sessions = false;
+  /// Their hosts run the programs of applications/ instead.
+  bool has_applications = false;
 };
 
 /// All profiles, the default first.
@@ -59,12 +61,20 @@ const profile* find_profile(std::string_view name);
 
 struct fault_sequence;
 
+/// Something that a storm draws besides its own faults. It takes its random
+/// choices from the given generator, so that a scenario can repeat it.
+struct storm_event {
+  const char* name;
+  std::function<void(prng&)> happen;
+  bool is_rare = false;
+};
+
 /// Draws faults from the seed and injects them.
 class storm {
 public:
   /// `repeated` is run now and then; null for none.
   storm(world& where, const profile& from, const fault_sequence* repeated,
-        std::uint64_t seed);
+        std::uint64_t seed, std::vector<storm_event> events = {});
 
   /// Injects faults for this time, or until a check fails. `tell` gets the
   /// steps of a story that does the same, each before it happens.
@@ -78,14 +88,17 @@ private:
   struct weight {
     fault_kind kind;
     std::uint64_t odds = 0;
+    const storm_event* event = nullptr; // replaces `kind`
   };
 
   span some(span least, span most);
   std::size_t anyone() { return chance_.below(world_.size()); }
   std::size_t leader_or_anyone();
-  fault_kind draw();
+  const weight& draw();
+  void draw_week(const profile& from);
   void draw_weather();
   void strike(fault_kind kind);
+  void strike(const storm_event& event);
   bool strike_network(fault_kind kind);
   bool strike_server(fault_kind kind);
   bool strike_agent(fault_kind kind);
@@ -110,6 +123,8 @@ private:
   span interval_; // the mean time between two faults
   span lasting_;  // the longest time until a fault ends
   const fault_sequence* sequence_ = nullptr;
+  std::uint64_t sequence_odds_ = 5; // one in so many faults is the sequence
+  std::vector<storm_event> events_;
   std::uint64_t scene_ = 0; // the number of sequences so far
 };
 

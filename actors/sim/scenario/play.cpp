@@ -176,6 +176,7 @@ played play_storm(const std::vector<step>& story, run_options chosen) {
     done.failure = result.violation;
   done.hash = result.hash;
   done.time = result.time;
+  done.callers = result.callers.summary();
   done.recorded = std::move(result.recorded);
   return done;
 }

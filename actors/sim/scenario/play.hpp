@@ -15,6 +15,7 @@ struct played {
   std::size_t steps = 0;
   span time{};
   recorded_run recorded;
+  std::string callers; // the summary of the profile `applications`
   bool passed() const { return failure.empty(); }
 };
 

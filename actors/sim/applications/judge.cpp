@@ -1,0 +1,213 @@
+#include "actors/sim/applications/judge.hpp"
+
+#include <fmt/core.h>
+
+namespace praetor::actors::sim::apps {
+namespace {
+
+// The manual says that an age omits about 3 s, in which an agent notices a
+// silent server. The header is also rounded to seconds.
+constexpr span unreported_age_max = 5s;
+constexpr span server_lag_max = 2s;
+// A subscription on a broken or slow link has failed by then.
+constexpr span silence_max = 10s;
+
+revision_pair later_of(revision_pair first, revision_pair second) {
+  return {std::max(first.data, second.data),
+          std::max(first.rights, second.rights)};
+}
+
+} // namespace
+
+judge::host_memory& judge::memory_of(std::size_t host) {
+  auto& memory = hosts_[host];
+  if (auto era = site_.crashes[host] + site_.past.restores; memory.era != era)
+    memory = {era, {}, {}, {}};
+  return memory;
+}
+
+sent_lookup judge::begin(const lookup& query) {
+  auto& memory = memory_of(query.host);
+  return {query,
+          site_.now(),
+          {memory.data[query.name], memory.rights[query.token]},
+          memory.queries[query.describe()],
+          memory.era};
+}
+
+// Each member of the result is the oldest that is part of an explanation.
+std::optional<revision_pair> judge::explain(const lookup& query,
+                                            const picture& content,
+                                            revision_pair oldest) const {
+  const auto& past = site_.past;
+  std::optional<revision_pair> found;
+  for (auto rights = oldest.rights; rights < past.rights.size(); ++rights)
+    for (auto data = oldest.data;
+         data < (found ? found->data : past.data.size()); ++data)
+      if (agrees(query, content,
+                 right_answer(query, past.data[data], past.rights[rights])))
+        found = {data, found ? found->rights : rights};
+  return found;
+}
+
+instant judge::admitted_time(const sent_lookup& request,
+                             const answer& received) const {
+  const auto& mode = request.query.mode;
+  const bool is_stale = mode == "stale" || mode == "cached";
+  // Neither a DNS response nor a denial states its age.
+  if (request.query.kind == endpoint::dns ||
+      (is_stale && received.content.is_forbidden))
+    return {};
+  return is_stale ? request.sent - received.age - unreported_age_max
+                  : request.sent;
+}
+
+bool judge::is_from_view(const lookup& query) const {
+  return query.kind == endpoint::dns
+             ? site_.cluster.agent_at(query.host).config().dns.use_cache
+             : query.mode == "cached";
+}
+
+void judge::check(const sent_lookup& request, answer& received) {
+  const auto& query = request.query;
+  const auto& past = site_.past;
+  ++site_.report.answers;
+  auto time = admitted_time(request, received);
+  const revision_pair admitted{past.data.at(time), past.rights.at(time)};
+  received.rights = admitted.rights;
+  if (query.kind == endpoint::dns) {
+    auto& earlier = dns_answers_[query.describe()];
+    received.is_saved = std::ranges::any_of(earlier, [&](const auto& content) {
+      return agrees(query, received.content, content);
+    });
+    if (!received.is_saved)
+      earlier.push_back(received.content);
+  }
+  auto& memory = memory_of(query.host);
+  const bool is_same_era = memory.era == request.era;
+  if (is_same_era && query.kind != endpoint::dns)
+    check_query_order(request, received);
+  auto shown =
+      explain(query, received.content,
+              is_same_era ? later_of(admitted, request.seen) : admitted);
+  if (!shown) {
+    blame(request, received, admitted);
+    return;
+  }
+  received.rights = shown->rights;
+  if (!is_same_era)
+    return;
+  auto& rights = memory.rights[query.token];
+  rights = std::max(rights, shown->rights);
+  if (may_read(past.rights[shown->rights], query))
+    memory.data[query.name] = std::max(memory.data[query.name], shown->data);
+}
+
+// The known failures of views and saved answers are between different queries.
+void judge::check_query_order(const sent_lookup& request,
+                              const answer& received) {
+  const auto& query = request.query;
+  auto& seen = memory_of(query.host).queries[query.describe()];
+  if (auto shown = explain(query, received.content, request.seen_by_query))
+    seen = later_of(seen, *shown);
+  else if (explain(query, received.content,
+                   {.rights = request.seen_by_query.rights}))
+    site_.note("no way back", {"a query returns to an earlier state",
+                               fmt::format("{} gave {}", query.describe(),
+                                           received.content.describe())});
+}
+
+void judge::blame(const sent_lookup& request, const answer& received,
+                  revision_pair admitted) {
+  const auto& query = request.query;
+  const auto& past = site_.past;
+  auto detail = fmt::format(
+      "{}, sent at {}, gave {} with index {} and age {:.1f} s; now true: {}",
+      query.describe(), seconds_text(request.sent), received.content.describe(),
+      received.index, in_seconds(received.age),
+      right_answer(query, past.data.latest(), past.rights.latest()).describe());
+  auto holds_from = [&](revision_pair oldest) {
+    return explain(query, received.content, oldest).has_value();
+  };
+  const auto time = admitted_time(request, received);
+  const bool is_view = is_from_view(query);
+  const bool is_saved_dns = query.kind == endpoint::dns && received.is_saved;
+  const bool is_stale = time < request.sent;
+  observe_nodes();
+  finding wrong{{}, detail};
+  if (!holds_from({})) {
+    wrong.rule = "an answer was never true";
+    if (is_saved_dns) // a sample of three, repeated as the whole service
+      wrong.cause = "outdated_answer";
+    site_.note("no invention", wrong);
+  } else if (!holds_from(admitted)) {
+    wrong.rule = "an answer is older than its headers admit";
+    if (is_stale && last_lag_ >= time)
+      wrong.cause = "lagging_server";
+    else if (is_view && (last_paused_[query.host] >= time ||
+                         holds_from({past.data.at(time - silence_max),
+                                     past.rights.at(time - silence_max)})))
+      wrong.cause = "silent_view";
+    site_.note("no invention", wrong);
+  } else if (!holds_from(later_of(admitted, {.rights = request.seen.rights}))) {
+    wrong.rule = "an agent serves rights that it has seen change";
+    if (is_view)
+      wrong.cause = "outdated_view";
+    else if (is_saved_dns)
+      wrong.cause = "dns_keeps_rights";
+    else if (is_stale && !received.is_saved && last_behind_ >= request.sent)
+      wrong.cause = "lagging_server";
+    site_.note("permissions", wrong);
+  } else {
+    wrong.rule = "an answer is older than an earlier one of its host";
+    if (is_view || received.is_saved)
+      wrong.cause = is_view ? "outdated_view" : "outdated_answer";
+    site_.note("no way back", wrong);
+  }
+}
+
+bool judge::is_news(const lookup& query, const answer& previous,
+                    const answer& received) {
+  if (received.index == 0 || received.index != previous.index)
+    return true;
+  // Two histories can each have a write at one index, which no server can know.
+  if (received.index <= site_.past.lost_index &&
+      site_.past.was_written_at(received.index, query.kind))
+    return true;
+  if (received.content != previous.content)
+    site_.note(
+        "no invention",
+        {"another body has the same index",
+         fmt::format("{} gave {} and then {} with index {}", query.describe(),
+                     previous.content.describe(), received.content.describe(),
+                     received.index),
+         query.kind != endpoint::key &&
+                 site_.past.have_rights_changed(
+                     query.token, std::min(previous.rights, received.rights))
+             ? "acl_keeps_index"
+             : ""});
+  return false;
+}
+
+void judge::on_write(const sent_lookup& request) {
+  auto& memory = memory_of(request.query.host);
+  auto& rights = memory.rights[request.query.token];
+  if (memory.era == request.era)
+    rights = std::max(rights, site_.past.rights.at(request.sent));
+}
+
+void judge::observe_nodes() {
+  for (const auto& [host, condition] : site_.model.hosts)
+    if (site_.cluster.agent_at(host).is_paused())
+      last_paused_[host] = site_.now();
+  for (std::size_t server = 0; server < site_.cluster.size(); ++server)
+    if (auto state = site_.cluster.at(server).newest()) {
+      auto lag = site_.past.lag_of(state->applied, site_.now());
+      if (lag > span{})
+        last_behind_ = site_.now();
+      if (lag > server_lag_max)
+        last_lag_ = site_.now();
+    }
+}
+
+} // namespace praetor::actors::sim::apps

@@ -1,0 +1,78 @@
+#pragma once
+
+// Checks each answer against the ledger: it was true at a time that its headers
+// admit, and it is no older than the data and the permissions that its host had
+// seen before the request.
+
+#include "actors/sim/applications/site.hpp"
+
+namespace praetor::actors::sim::apps {
+
+/// Numbers of revisions in the ledger.
+struct revision_pair {
+  std::size_t data = 0;
+  std::size_t rights = 0;
+};
+
+/// One request, and what its host had seen when it was sent.
+struct sent_lookup {
+  lookup query;
+  instant sent;
+  revision_pair seen;
+  revision_pair seen_by_query;
+  std::size_t era = 0;
+};
+
+struct answer {
+  picture content;
+  modify_index index = 0;
+  span age{}; // that its headers admit
+  bool is_saved = false;
+  // -- set by the judge
+  std::size_t rights = 0; // the oldest revision that explains it
+};
+
+class judge {
+public:
+  explicit judge(site& where) : site_(where) {}
+
+  sent_lookup begin(const lookup& query);
+  void check(const sent_lookup& request, answer& received);
+  /// Checks two answers to one query. Returns false if a program takes the
+  /// second for a repetition of the first.
+  bool is_news(const lookup& query, const answer& previous,
+               const answer& received);
+  /// A server has authorized a write with the request's token.
+  void on_write(const sent_lookup& request);
+  /// Call this several times per second.
+  void observe_nodes();
+
+private:
+  struct host_memory {
+    std::size_t era = 0;                       // its crashes, and the restores
+    std::map<std::string, std::size_t> data;   // by service or key
+    std::map<std::string, std::size_t> rights; // by secret
+    std::map<std::string, revision_pair> queries; // by description
+  };
+
+  host_memory& memory_of(std::size_t host);
+  std::optional<revision_pair> explain(const lookup& query,
+                                       const picture& content,
+                                       revision_pair oldest) const;
+  instant admitted_time(const sent_lookup& request,
+                        const answer& received) const;
+  bool is_from_view(const lookup& query) const;
+  void check_query_order(const sent_lookup& request, const answer& received);
+  void blame(const sent_lookup& request, const answer& received,
+             revision_pair admitted);
+
+  site& site_;
+  std::map<std::size_t, host_memory> hosts_;
+  /// DNS does not mark a saved answer, but it repeats an earlier one.
+  std::map<std::string, std::vector<picture>> dns_answers_;
+  std::map<std::size_t, instant> last_paused_; // by host
+  instant last_behind_{}; // when a running server last lacked an entry
+  instant last_lag_{};    // when one had lacked an entry for seconds
+};
+
+} // namespace praetor::actors::sim::apps

@@ -1,0 +1,116 @@
+#include "actors/sim/applications/ledger.hpp"
+
+#include "storage/state/discovery/floors.hpp"
+#include "storage/state/kv/key_reads.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
+
+namespace praetor::actors::sim::apps {
+namespace {
+
+stored_data copy_data(const storage::state& state) {
+  stored_data data;
+  const auto checks = state.catalog.check_records().values("");
+  for (const auto& record : state.catalog.service_records().values("")) {
+    if (record->name == "consul")
+      continue;
+    auto host = std::stoul(record->node.substr(record->node.find('-') + 1));
+    auto& instance = data.instances[{host, record->id}];
+    instance = {record->name, record->address,
+                record->tags.empty() ? "" : record->tags.front()};
+    instance.is_held = floors_of(state).holds(*record);
+    for (const auto& check : checks) {
+      if (check->status == "passing" || check->node != record->node ||
+          (!check->service_id.empty() && check->service_id != record->id))
+        continue;
+      instance.is_passing = false;
+      if (check->id.starts_with('_'))
+        instance.is_in_maintenance = true;
+      else if (!check->service_id.empty())
+        instance.fails_own_check = true;
+    }
+  }
+  for (const auto* key : config_keys)
+    if (auto entry = state.shard_for(key).get(key))
+      data.keys[key] = entry->value;
+  if (auto entry = state.shard_for(leader_key).get(leader_key);
+      entry && entry->session)
+    data.lock_session = *entry->session;
+  data.floor_percent = floor_of(state, web).percent;
+  data.prefers_zone =
+      mesh_of(state).find(model::entry_kind::service_resolver, web) != nullptr;
+  return data;
+}
+
+// The operator writes no denials, and names each service in its own rule.
+token_rights copy_rights(const storage::acl_table& acl) {
+  token_rights rights;
+  for (const auto& token : acl.tokens().values("")) {
+    auto& readable = rights[token->secret];
+    auto add_rules = [&](const model::acl_policy_ptr& policy) {
+      for (const std::string service : all_services)
+        if (policy && policy->rules.find("service \"" + service + '"') !=
+                          std::string::npos)
+          readable.insert(service);
+    };
+    auto add_links = [&](const model::acl_grants& links) {
+      for (const auto& id : links.policies)
+        add_rules(acl.policy(id));
+      for (const auto& link : links.templates)
+        add_rules(acl.template_of(link));
+    };
+    add_links(token->grants);
+    for (const auto& id : token->roles)
+      if (auto role = acl.role(id))
+        add_links(role->grants);
+  }
+  return rights;
+}
+
+} // namespace
+
+bool ledger::record(instant now, const storage::state& state) {
+  const bool is_new_log = state.applied <= commit_times_.size();
+  if (is_new_log) {
+    lost_index = std::max(
+        {lost_index, *key_writes_.rbegin(), *catalog_writes_.rbegin()});
+    commit_times_.clear();
+    key_writes_.clear();
+    catalog_writes_.clear();
+  }
+  const bool is_restored =
+      std::exchange(restored_, state.restored) != state.restored || is_new_log;
+  restores += is_restored ? 1 : 0;
+  commit_times_.push_back(now);
+  key_writes_.insert({state.restored, kv_changed(state)});
+  catalog_writes_.insert({state.restored, state.catalog.nodes_changed(),
+                          state.catalog.services_changed(),
+                          state.catalog.checks_changed()});
+  if (std::exchange(acl_changed_, state.acl.changed()) != state.acl.changed() ||
+      is_restored)
+    rights.append(now, copy_rights(state.acl));
+  return data.append(now, copy_data(state));
+}
+
+span ledger::lag_of(modify_index applied, instant now) const {
+  return applied < commit_times_.size() ? now - commit_times_[applied] : span{};
+}
+
+bool ledger::was_written_at(modify_index index, endpoint kind) const {
+  return (kind == endpoint::key ? key_writes_ : catalog_writes_)
+      .contains(index);
+}
+
+bool ledger::have_rights_changed(const std::string& token,
+                                 std::size_t since) const {
+  auto readable = [&](std::size_t revision) {
+    auto found = rights[revision].find(token);
+    return found == rights[revision].end() ? std::set<std::string>()
+                                           : found->second;
+  };
+  for (auto later = since + 1; later < rights.size(); ++later)
+    if (readable(later) != readable(since))
+      return true;
+  return false;
+}
+
+} // namespace praetor::actors::sim::apps

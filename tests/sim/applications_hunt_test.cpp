@@ -1,0 +1,63 @@
+// Sweeps the profile `applications`; see actors/sim/applications/README.md.
+
+#include "tests/sim/short_runs.hpp"
+#include "tests/support/seed.hpp"
+
+#include <doctest/doctest.h>
+
+namespace applications_hunt_test {
+
+using namespace praetor;
+using namespace praetor::actors::sim;
+
+#if defined(__SANITIZE_ADDRESS__) || defined(PRAETOR_UNOPTIMIZED)
+constexpr bool is_slow = true;
+#else
+constexpr bool is_slow = false;
+#endif
+
+caller_report sweep(std::size_t servers, std::uint64_t seeds) {
+  auto options = tests::application_runs();
+  options.each.world.nodes = servers;
+  options.first_seed = tests::seed();
+  options.seeds = is_slow ? 1 : tests::sweep_size(seeds);
+  caller_report total;
+  if (auto failed = hunt(options, [&](auto& run) { total.add(run.callers); }))
+    FAIL("praetor sim --profile applications --nodes ", servers, " --seed ",
+         failed->seed, "\n", failed->why);
+  return total;
+}
+
+// These include the seeds that the mutants get, so only a mutant fails those.
+TEST_CASE("applications meet all known failures, and no others" *
+          doctest::skip(is_slow)) {
+  constexpr std::uint64_t seeds = 3000;
+  auto total = sweep(3, seeds);
+  // The rarest occur in one of 200 seeds, so a short sweep may miss them.
+  if (tests::sweep_size(seeds) == seeds)
+    for (const auto& failure : known_failures())
+      CHECK_MESSAGE(total.known.contains(std::string(failure.name)),
+                    "if it is fixed, remove ", std::string(failure.name));
+  CHECK(total.with_dead_instance > span{});
+  CHECK(total.without_healthy_instance > span{});
+  CHECK(total.with_error > span{});
+}
+
+TEST_CASE("the same invariants hold with five servers") {
+  CHECK(sweep(5, 400).answers > 0);
+}
+
+TEST_CASE("without events, no caller has a wrong second") {
+  auto options = tests::application_runs().each;
+  options.rage = [](world& cluster, storm&) { cluster.heal(); };
+  auto result = run(options);
+  CHECK(result.violation.empty());
+  const auto& callers = result.callers;
+  CHECK(callers.observed > span{});
+  CHECK(callers.with_dead_instance + callers.without_healthy_instance +
+            callers.with_error ==
+        span{});
+  CHECK(callers.known.empty());
+}
+
+} // namespace applications_hunt_test
