@@ -454,9 +454,10 @@ void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
   if (!lease)
     return send_failure(state, question);
   state.has_forwarded = true;
+  // A relayed query keeps the domain, zone and TTLs of its client agent.
+  const auto& rules = question.rules ? question.rules : state.rules;
   request(self, by, at::resolve::value,
-          forwarded_query(state, question, *state.rules,
-                          token_for(state, question)))
+          forwarded_query(state, question, *rules, token_for(state, question)))
       .then(
           [self, question, lease](const remote_packet& given) {
             take_packet(self->state, question, given.bytes);
