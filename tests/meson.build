@@ -164,10 +164,16 @@ if not is_instrumented
   subdir('sim/mutants')
   # Mutants bring the Raft core along, so nothing of the real one is linked.
   unit_mutants = executable('unit_mutants', mutant_sources, cpp_args: test_args,
-    link_with: main_lib, link_whole: [raft_mutants_lib, session_mutants_lib],
+    link_with: main_lib, link_whole: mutant_libs,
     link_args: '-Wl,--allow-multiple-definition', dependencies: all_deps,
     build_by_default: false, override_options: sim_options)
   test_programs += unit_mutants
+  if not is_unoptimized
+    core_programs += unit_mutants
+    test('sim_agent_mutants_test', unit_mutants, env: actors_environment,
+      args: '--source-file=*/agent_mutants_test.cpp', suite: ['unit', 'sim'],
+      priority: 1, timeout: 2400)
+  endif
   test('unit_mutants', unit_mutants, env: actors_environment,
     suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
     timeout: 2400)

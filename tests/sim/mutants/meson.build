@@ -1,3 +1,8 @@
+# The linker takes inline functions from these copies, so without optimization
+# they would slow down the whole program.
+mutant_options = ['optimization=1', 'unity_size=24']
+mutant_args = cxx.get_supported_arguments('-Wno-parentheses-equality')
+
 # Copies of the Raft core with the faults of raft.diff, each with a switch.
 raft_sources = files(run_command('sh', '-c', 'ls ../../../protocol/raft/*.cpp',
   check: true).stdout().split())
@@ -10,23 +15,34 @@ planted = custom_target('raft_mutants',
   command: [find_program('plant.py'), '@INPUT@', '--', '@OUTPUT@'])
 raft_mutants_lib = static_library('raft_mutants', planted,
   include_directories: root_include, build_by_default: false,
-  override_options: ['optimization=1', 'unity_size=19'])
+  cpp_args: mutant_args,
+    override_options: mutant_options)
 
-# The same for session.diff. These sources share their object files with
+# The same for the other diffs. These sources share their object files with
 # others that the tests need, so the copies must override them at link time.
-session_sources = files(
-  '../../../actors/gossip/member_reconciler.cpp',
-  '../../../actors/gossip/unlisted_nodes.cpp',
-  '../../../actors/leader/session_expirer.cpp',
-  '../../../actors/leader/time_limits.cpp')
-copies = []
-foreach file : session_sources
-  copies += 'planted_' + fs.name(file)
+mutated_sources = {
+  'session': [
+    'actors/gossip/member_reconciler.cpp', 'actors/gossip/unlisted_nodes.cpp',
+    'actors/leader/session_expirer.cpp', 'actors/leader/time_limits.cpp'],
+  'agent': [
+    'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
+    'actors/serving/rpc/server_answers.cpp',
+    'actors/serving/views/view_stamp.cpp', 'protocol/agent/resuming.cpp',
+    'protocol/agent/syncing.cpp'],
+}
+mutant_libs = [raft_mutants_lib]
+foreach kind, paths : mutated_sources
+  originals = []
+  copies = []
+  foreach path : paths
+    originals += files('../../..' / path)
+    copies += 'planted_' + fs.name(path)
+  endforeach
+  planted = custom_target(kind + '_mutants', input: [kind + '.diff', originals],
+    output: [kind + '_names.cpp'] + copies,
+    command: [find_program('plant.py'), '@INPUT@', '--', '@OUTPUT@'])
+  mutant_libs += static_library(kind + '_mutants', planted,
+    include_directories: root_include, dependencies: all_deps,
+    build_by_default: false, cpp_args: mutant_args,
+    override_options: mutant_options)
 endforeach
-planted = custom_target('session_mutants',
-  input: ['session.diff', session_sources],
-  output: ['session_names.cpp'] + copies,
-  command: [find_program('plant.py'), '@INPUT@', '--', '@OUTPUT@'])
-session_mutants_lib = static_library('session_mutants', planted,
-  include_directories: root_include, dependencies: all_deps,
-  build_by_default: false, override_options: sim_options + ['unity=off'])

@@ -2,23 +2,17 @@
 // recovery, of members and of agents. PRAETOR_SIM_FAULT names the only one to
 // hunt for.
 
-#include "actors/sim/scenario/shrink.hpp"
+#include "tests/sim/mutants/detection.hpp"
 #include "tests/sim/mutants/node_mutants.hpp"
 #include "tests/sim/mutants/planted.hpp"
 #include "tests/sim/short_runs.hpp"
 
 #include <doctest/doctest.h>
 
-#include <cstdio>
-#include <cstdlib>
-
 namespace node_mutants_test {
 
 using namespace praetor;
 using namespace praetor::actors::sim;
-
-/// A mutant that survives more seeds counts as unnoticed.
-constexpr std::uint64_t seeds_max = 300;
 
 /// Whether the hunt of bare cores has to catch it: the servers of these runs
 /// stay the same, so nobody changes the members of a term.
@@ -32,14 +26,7 @@ void check_is_caught(const std::string& name,
   auto chosen = tests::short_runs();
   chosen.each.world.injected = faults;
   chosen.each.faults = from;
-  chosen.seeds = seeds_max;
-  auto caught = hunt(chosen, [](auto&) {});
-  CHECK_MESSAGE(caught, name, " went unnoticed");
-  auto why = caught ? caught->why.substr(0, caught->why.find('\n')) : "";
-  std::printf("%-26s caught by seed %llu: %s\n", name.c_str(),
-              caught ? static_cast<unsigned long long>(caught->seed) : 0ull,
-              why.c_str());
-  std::fflush(stdout);
+  tests::check_is_detected(name, chosen);
 }
 
 TEST_CASE("the hunt catches servers with a mutant of the Raft core" *
@@ -81,21 +68,7 @@ TEST_CASE("a seed that catches a mutant shrinks to a story that blames it" *
   REQUIRE(mutant != tests::raft_mutants.end());
   tests::raft_mutant =
       static_cast<int>(mutant - tests::raft_mutants.begin()) + 1;
-  auto chosen = tests::short_runs();
-  chosen.seeds = seeds_max;
-  auto caught = hunt(chosen, [](auto&) {});
-  REQUIRE(caught);
-  chosen.each.world.seed = caught->seed;
-  auto whole = parse_script(story_of(chosen.each));
-  REQUIRE(whole);
-  auto found = shrink(*whole);
-  tests::raft_mutant = 0;
-  std::printf("# %s\n%s", found.failure.c_str(), found.story.c_str());
-  CHECK_FALSE(found.failure.empty());
-  auto shorter = parse_script(found.story);
-  REQUIRE(shorter);
-  CHECK(shorter->size() < whole->size());
-  CHECK(play(*shorter).passed());
+  tests::check_shrinks(tests::short_runs(), tests::raft_mutant);
 }
 
 } // namespace node_mutants_test

@@ -19,6 +19,10 @@ inline int raft_mutant = 0;
 extern const std::vector<std::string> session_mutants;
 inline int session_mutant = 0;
 
+/// The same for agent.diff.
+extern const std::vector<std::string> agent_mutants;
+inline int agent_mutant = 0;
+
 /// PRAETOR_SIM_FAULT names the only one to hunt for.
 inline bool is_wanted(const std::string& name) {
   auto* only = std::getenv("PRAETOR_SIM_FAULT");
