@@ -34,14 +34,29 @@ void core::record_result(const model::local_check& check, waiter whose) {
   await_results(whose);
 }
 
+namespace {
+
+// The status in a registration counts as the first result.
+bool has_registered_status(const model::local_check& check) {
+  return !check.from_files && !check.has_result &&
+         check.record.status != model::check_status::critical &&
+         check.record.status == check.definition.open().status;
+}
+
+} // namespace
+
 // The check or its instance was registered again, or removed.
 void core::review_result(const std::string& id) {
   auto saved = results_.by_check.find(id);
   auto check = local_.checks.find(id);
   const bool exists = check != local_.checks.end();
-  if (saved == results_.by_check.end() ||
-      (exists && !is_renewed(id) &&
-       saved->second.definition == definition_hash(check->second)))
+  if (saved == results_.by_check.end()) {
+    if (exists && has_registered_status(check->second))
+      record_result(check->second);
+    return;
+  }
+  if (exists && !is_renewed(id) &&
+      saved->second.definition == definition_hash(check->second))
     return;
   results_.by_check.erase(saved);
   has_unsaved_results_ = true;
@@ -49,7 +64,7 @@ void core::review_result(const std::string& id) {
     return;
   end_resumption(id, check->second.record.service_id);
   const auto& current = check->second;
-  if (current.has_result ||
+  if (current.has_result || has_registered_status(current) ||
       current.record.status == model::check_status::critical)
     record_result(current);
 }
