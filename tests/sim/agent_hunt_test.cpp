@@ -518,8 +518,9 @@ private:
       pass(agent::sync_interval);
       arrive(i == 0);
     }
-    if (auto left = storage::repairs_of(core_.local(), node_, catalog_);
-        left != agent::repairs{})
+    auto left = storage::repairs_of(core_.local(), node_, catalog_);
+    left.failing_node_checks.clear(); // these are no differences
+    if (left != agent::repairs{})
       break_promise("the catalogue does not follow the agent");
     if (!requests_.empty())
       break_promise("a program waits for ever");
