@@ -152,9 +152,11 @@ def recovery(binary):
     server.kill()
     run(binary, "recover", "-yes", str(server.data_dir)).ok()
     server.start().until_writable(client)
-    until("the lost server has failed", lambda: not any(
-        member["Name"] == "server2" and member["Status"] == 1
-        for member in server.admin("GET", "/v1/agent/members").json()))
+    # The client's gossip may still tell the server that the lost one is alive.
+    until("the lost server has failed", lambda: {"server1", "web"} == {
+        member["Name"]
+        for member in server.admin("GET", "/v1/agent/members").json()
+        if member["Status"] == 1})
     shutil.rmtree(lost.data_dir)
     lost.start()
     server.until_voters(2)
