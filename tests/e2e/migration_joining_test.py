@@ -23,8 +23,9 @@ def unjoinable(binary, home):
             "has not signed": key | foreign}.items():
         server = Node(binary, "-server", "-bootstrap", "-node=new",
                       config=config, data_dir=home / cause).start()
-        output = server.cli("migrate", "start", address).ok().out
-        contains(output, cause)
+        result = server.cli("migrate", "start", address).ok()
+        contains(result.out, cause)
+        output = result.out + result.err
         check(GOSSIP_KEY not in output, output)
         server.cli("migrate", "finish").ok()
         server.kill()
