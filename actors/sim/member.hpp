@@ -1,7 +1,7 @@
 #pragma once
 
 // The part of a simulated node beside Raft and the state: its gossip member,
-// the reconciler between members and catalogue, and the `node_services` that
+// the reconciler between members and catalog, and the `node_services` that
 // serve its clients. They are the actors of a real node, on the simulated
 // network, disk and clock.
 
