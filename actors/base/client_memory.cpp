@@ -40,7 +40,23 @@ memory_limits client_memory_limits(const client_memory_settings& settings) {
       limits.total_bytes / 2, response_bytes_min, pending_response_bytes_max);
   limits[memory_use::registration] = {.client_bytes = settings.client_bytes,
                                       .total_bytes = limits.total_bytes / 2};
+  // The other descriptors are for Raft, agents, proxies and probes.
+  constexpr std::size_t connection_bytes = 16U << 10;
+  constexpr std::size_t spare_descriptors_min = 128;
+  const auto spare = std::clamp(spare_descriptors_min, settings.descriptors / 4,
+                                settings.descriptors / 2);
+  if (settings.limits_connections)
+    limits.connections = std::min(settings.descriptors - spare,
+                                  limits.total_bytes / connection_bytes);
   return limits;
+}
+
+std::size_t queued_requests_limit(std::size_t minimum) {
+  constexpr std::size_t request_bytes = 8U << 10;
+  const auto total = client_memory().limits().total_bytes;
+  return total == memory_limits::none
+             ? minimum
+             : std::max(minimum, total / request_bytes);
 }
 
 shared_body with_body_charge(shared_body body, memory_charge charge) {

@@ -20,9 +20,14 @@ struct client_memory_settings {
   std::size_t client_bytes = 0;
   std::size_t usable_bytes = 0;
   std::size_t descriptors = 0;
+  bool limits_connections = false;
 };
 
 memory_limits client_memory_limits(const client_memory_settings& settings);
+
+/// How many requests a queue of a server may hold. When another server fails,
+/// all its blocking queries arrive at once, so this grows with the memory.
+std::size_t queued_requests_limit(std::size_t minimum);
 
 /// The error for a request or a stream whose charge was evicted.
 inline constexpr const char* client_memory_text =

@@ -11,6 +11,7 @@
 #include "actors/config/origins.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/reloadable.hpp"
+#include "actors/config/settings.hpp"
 
 #include <unistd.h>
 
@@ -192,6 +193,9 @@ result<agent_config> read_config(const std::vector<std::string>& args,
     return draft.failure();
   if (auto done = check_startup(draft->config); !done)
     return done.failure();
+  draft->config.limits.has_http_max_conns =
+      std::ranges::count(
+          draft->named, &setting_named("limits.http_max_conns_per_client")) > 0;
   draft->config.setting_values = collect_setting_values(*draft);
   return std::move(draft->config);
 }

@@ -178,17 +178,17 @@ struct server_rate_settings {
 
 struct limit_settings {
   int grpc_max_conns_per_client = 256; // a sidecar at each default port
-  int http_max_conns_per_client = 200; // as Consul: sane clients stay below
+  int http_max_conns_per_client = 200; // by default only for other hosts
+  bool has_http_max_conns = false;     // it is configured
   span https_handshake_timeout = 5s;   // a slow loris holds no slot for long
   std::uint64_t kv_max_value_size = 524288; // a Raft entry stays small
   std::uint64_t txn_max_req_len = 524288;   // the same for a transaction
   std::uint64_t storage_quota_bytes = 0;    // 0: derived from the memory
-  /// From one address to a server, as Consul; an agent needs two. 0: no limit.
-  int rpc_max_conns_per_client = 100;
-  span rpc_handshake_timeout = 5s; // the same as for HTTPS
-  double rpc_rate = -1;            // requests a second to servers; -1: any
-  int rpc_max_burst = 1000;        // requests at once, when there is a rate
-  span rpc_client_timeout{};       // 0: none, since probes detect a lost server
+  int rpc_max_conns_per_client = 100;       // an agent needs two; 0: no limit
+  span rpc_handshake_timeout = 5s;          // the same as for HTTPS
+  double rpc_rate = -1;      // requests a second to servers; -1: any
+  int rpc_max_burst = 1000;  // requests at once, when there is a rate
+  span rpc_client_timeout{}; // 0: none, since probes detect a lost server
   server_rate_settings request_limits;
   int client_memory_mb = 0;       // 0: a quarter of the usable memory
   int memory_per_client_mb = 128; // a proxy with 4,000 upstreams fits

@@ -75,6 +75,7 @@ void take_reloadable_settings(agent_config& running, agent_config fresh) {
         &limit_settings::rpc_max_burst, &limit_settings::client_memory_mb,
         &limit_settings::memory_per_client_mb})
     running.limits.*limit = fresh.limits.*limit;
+  running.limits.has_http_max_conns = fresh.limits.has_http_max_conns;
   running.limits.rpc_rate = fresh.limits.rpc_rate;
   running.limits.rpc_client_timeout = fresh.limits.rpc_client_timeout;
   running.limits.request_limits = fresh.limits.request_limits;

@@ -190,9 +190,11 @@ constexpr setting service_table[] = {
         config.limits.grpc_max_conns_per_client,
         "Maximum number of gRPC connections from one IP address. 0 means no "
         "limit."),
-    RELOADED("limits.http_max_conns_per_client",
-             config.limits.http_max_conns_per_client,
-             "Maximum number of HTTP connections from one IP address."),
+    RELOADED(
+        "limits.http_max_conns_per_client",
+        config.limits.http_max_conns_per_client,
+        "Maximum number of HTTP connections from one IP address. Unless it is "
+        "set, only open files and memory limit the agent's own host."),
     RELOADED("limits.client_memory_mb", config.limits.client_memory_mb,
              "MiB of memory that all clients together may occupy with "
              "connections, streams, probes and registrations. 0 means a "

@@ -23,6 +23,8 @@ public:
   /// Charges the connection to this client, with the bytes that the session
   /// holds besides the queued output (see `memory_holding`).
   virtual void hold(client_id client, std::size_t bytes, bool awaits_client) {}
+  /// Says whether the connection is between two requests.
+  virtual void set_idle(bool is_idle) {}
   /// Starts or stops reading from the client.
   virtual void set_reading(bool on) = 0;
   /// Sends what is queued, then closes our direction.

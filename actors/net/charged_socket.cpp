@@ -18,6 +18,8 @@ void charged_socket::start(loop& on, const socket_account& account) {
     });
   };
   charge_ = {client_memory(), account.use, evict};
+  if (account.is_http)
+    set_activity(connection_activity::opening);
   client_ = account.client;
   idle_bytes_ = account.idle_bytes;
   update_charge();
@@ -29,7 +31,8 @@ void charged_socket::on_evicted() {
     return;
   // Otherwise the kernel would keep its part of the output after the close.
   const ::linger reset{.l_onoff = 1, .l_linger = 0};
-  ::setsockopt(descriptor(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+  if (!is_idle_ || queued() > 0)
+    ::setsockopt(descriptor(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
   end_input();
   on_end(true);
 }

@@ -13,6 +13,7 @@ struct socket_account {
   memory_use use = memory_use::request;
   client_id client{};
   std::size_t idle_bytes = 0; // of the connection and its session
+  bool is_http = false;       // counts against `memory_limits::connections`
 };
 
 class charged_socket : public client_socket {
@@ -23,6 +24,11 @@ public:
   void start(loop& on, const socket_account& account);
   /// Sets the client, and what the session holds besides the queued output.
   void hold(client_id client, std::size_t bytes, bool awaits_client);
+  /// Only for HTTP connections.
+  void set_activity(connection_activity activity) {
+    is_idle_ = activity == connection_activity::idle;
+    charge_.set_activity(activity);
+  }
 
 protected:
   virtual std::size_t queued() const { return unsent(); }
@@ -48,6 +54,7 @@ private:
   std::size_t session_bytes_ = 0;
   std::uint64_t output_bytes_ = 0; // ever queued
   std::vector<large_buffer> large_;
+  bool is_idle_ = false;
   bool awaits_client_ = false;
   bool is_charge_current_ = false; // and has no output
 };

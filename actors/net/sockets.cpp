@@ -106,11 +106,11 @@ result<int> bind_address(const std::string& address, int port, int type) {
 
 } // namespace
 
-bool connection_counts::add(const std::string& address) {
+bool connection_counts::add(const std::string& address, bool is_exempt) {
   if (!address.empty()) {
     std::lock_guard guard(mutex_);
     auto& count = counts_[address];
-    if (int limit = per_client_max_; limit > 0 && count >= limit)
+    if (int limit = per_client_max_; !is_exempt && limit > 0 && count >= limit)
       return false;
     ++count;
   }

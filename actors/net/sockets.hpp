@@ -26,7 +26,7 @@ public:
       : per_client_max_(per_client_max) {}
 
   /// False if the client has its maximum already; 0 or less is no limit.
-  bool add(const std::string& address);
+  bool add(const std::string& address, bool is_exempt = false);
   void remove(const std::string& address);
   /// Open connections remain, even if they exceed the new limit.
   void set_limit(int per_client_max) { per_client_max_ = per_client_max; }

@@ -60,7 +60,14 @@ public:
     encrypt();
   }
 
+  void set_idle(bool is_idle) {
+    using enum connection_activity;
+    const auto active = is_patient_ ? watching : busy;
+    set_activity(is_idle ? idle : active);
+  }
+
   void be_patient(bool on) {
+    is_patient_ = on;
     auto& turns = turns_of(loop_);
     move_to(on ? turns.watchers : turns.clients);
   }
@@ -155,6 +162,7 @@ private:
   std::shared_ptr<connection_counts> counts_;
   http_session_actor who_;
   std::unique_ptr<tls_pipe> secure_; // null without TLS
+  bool is_patient_ = false;
   instant prompted_at_ =
       loop_.now(); // the accept, or our last handshake message
 };
@@ -175,6 +183,10 @@ public:
   void hold(client_id client, std::size_t bytes, bool awaits_client) override {
     if (socket_)
       socket_->hold(client, bytes, awaits_client);
+  }
+  void set_idle(bool is_idle) override {
+    if (socket_)
+      socket_->set_idle(is_idle);
   }
   void set_reading(bool on) override {
     if (socket_)
@@ -216,7 +228,8 @@ make_stream(loop& on, int socket, std::string peer,
   PRAETOR_ASSERT(on.on_thread());
   const socket_account account{use, client_at(peer),
                                idle_session_bytes +
-                                   (secure ? tls_session_bytes : 0)};
+                                   (secure ? tls_session_bytes : 0),
+                               use == memory_use::request};
   auto made = std::make_shared<http_socket>(on, socket, std::move(peer),
                                             std::move(counts), std::move(who),
                                             std::move(secure));

@@ -21,6 +21,15 @@ constexpr job_kind client_memory_job{
     .grace = {},
     .expiry = std::chrono::minutes(2)};
 
+constexpr job_kind client_connections_job{
+    .name = "client-connections",
+    .problem = "A client holds too many HTTP connections",
+    .advice =
+        "To find it, run: praetor operator clients -sort=memory. If its use is "
+        "intended, raise the limit on open files and limits.client_memory_mb.",
+    .grace = {},
+    .expiry = std::chrono::minutes(2)};
+
 // Evicted streams leave free memory in the heap of their loop, which other
 // loops cannot use. A client could then occupy its limit once on each loop.
 void trim_after_evictions() {
@@ -51,16 +60,28 @@ void report_memory_rejection(memory_use use) {
     log::warn("agent: a client holds too much memory: {}", effect);
 }
 
+void report_closed_connection() {
+  static once_a_minute warning;
+  const auto effect = "some are closed at the agent's limit of " +
+                      std::to_string(client_memory().limits().connections);
+  process_jobs().fail(client_connections_job, effect);
+  if (warning.passes(io::steady_now().time_since_epoch() /
+                     std::chrono::milliseconds(1)))
+    log::warn("agent: a client holds too many HTTP connections: {}", effect);
+}
+
 } // namespace
 
 void limit_client_memory(const limit_settings& settings) {
   auto bytes = [](int mib) { return static_cast<std::size_t>(mib) << 20; };
   client_memory().set_reporter(report_memory_rejection);
+  client_memory().set_connection_reporter(report_closed_connection);
   client_memory().set_limits(client_memory_limits(
       {.total_bytes = bytes(settings.client_memory_mb),
        .client_bytes = bytes(settings.memory_per_client_mb),
        .usable_bytes = usable_memory(),
-       .descriptors = descriptors_max()}));
+       .descriptors = descriptors_max(),
+       .limits_connections = !settings.has_http_max_conns}));
 }
 
 } // namespace praetor::actors

@@ -30,7 +30,7 @@ void node::redefine(agent_config fresh) {
   parts.serving.live_config->store(std::make_shared<const agent_config>(fresh));
   parts.certificates.reload(fresh, parts.http);
   parts.probes->reload(fresh);
-  parts.http.limit_connections(fresh.limits.http_max_conns_per_client);
+  parts.http.limit_connections(fresh.limits);
   parts.proxies.limit_connections(fresh.limits.grpc_max_conns_per_client);
   parts.carrier->limit_connections(fresh.limits.rpc_max_conns_per_client);
   if (fresh.server && !fresh.dev_mode)

@@ -44,8 +44,6 @@ status proxy_service::open(const agent_config& config, http_service& https) {
   checks_tokens_ = config.acl.enabled;
   is_server_ = config.server;
   balances_streams_ = config.performance.enable_xds_load_balancing;
-  if (is_server_ && (config.ports.grpc > 0 || config.ports.grpc_tls > 0))
-    raise_descriptors_max(); // each pod has a connection
   if (auto ok = open_some(config, false); !ok)
     return ok;
   return open_some(config, true);

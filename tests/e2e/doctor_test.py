@@ -78,6 +78,7 @@ def limits(binary, home):
     stem = home / "dc1-server-consul-0"
     node = Node(binary, "-node=one",
                 limits=[(resource.RLIMIT_NOFILE, 128)], config={
+                    "limits": {"http_max_conns_per_client": 0},
                     "ca_file": str(home / "consul-agent-ca.pem"),
                     "cert_file": f"{stem}.pem",
                     "key_file": f"{stem}-key.pem"}).start()

@@ -562,7 +562,8 @@ def limit_over_https(binary, home):
 @test("out of file descriptors the node neither ends nor spins, and recovers")
 def no_descriptors(binary):
     files_max = 96
-    node = Node(binary, limits=[(resource.RLIMIT_NOFILE, files_max)]).start()
+    node = Node(binary, limits=[(resource.RLIMIT_NOFILE, files_max)],
+                config={"limits": {"http_max_conns_per_client": 0}}).start()
     with node.connect() as kept:
         with contextlib.ExitStack() as stack:
             for _ in range(5):

@@ -109,7 +109,8 @@ def _(binary):
 
 @test("too few file descriptors are said at the start, and once under load")
 def _(binary):
-    node = Node(binary, limits=[(resource.RLIMIT_NOFILE, 150)]).start()
+    node = Node(binary, limits=[(resource.RLIMIT_NOFILE, 150)],
+                config={"limits": {"http_max_conns_per_client": 0}}).start()
     node.until_log("the limit on open files is 150, but at least 1024")
     clients = [node.connect() for _ in range(180)]
     node.until_log("failed to accept")

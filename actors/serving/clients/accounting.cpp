@@ -23,8 +23,9 @@ std::optional<client_id> verified_client(const serving_parts& with,
   return client;
 }
 
-void request_usage::begin(const open_request& call, const serving_parts& with,
-                          const std::string& token) {
+void request_usage::identify(const open_request& call,
+                             const serving_parts& with,
+                             const std::string& token) {
   if (with.usage == nullptr)
     return;
   if (host_ == client_id{})
@@ -36,6 +37,13 @@ void request_usage::begin(const open_request& call, const serving_parts& with,
     return usage_label{.address = http::remote_address(sender.address),
                        .node = node.substr(0, model::client_name_bytes_max)};
   });
+}
+
+void request_usage::begin(const open_request& call, const serving_parts& with,
+                          const std::string& token) {
+  if (with.usage == nullptr)
+    return;
+  identify(call, with, token);
   stage_ = stage::identified;
   reports_health_ = false;
   with.usage->charge(key_);

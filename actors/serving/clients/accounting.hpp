@@ -39,6 +39,9 @@ public:
   /// Starts a request.
   void begin(const open_request& call, const serving_parts& with,
              const std::string& token);
+  /// Determines the client again, after its token has been resolved.
+  void identify(const open_request& call, const serving_parts& with,
+                const std::string& token);
   /// The next request may come from another address.
   void forget_host() { host_ = {}; }
   /// Counts the request, unless another node executes it.

@@ -1,9 +1,11 @@
 #include "actors/serving/http/http_service.hpp"
 
+#include "actors/base/descriptors.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/serving/http/admin_socket.hpp"
 #include "actors/serving/http/bind_order.hpp"
 #include "actors/serving/http/excess_connection.hpp"
+#include "http/records/operator/client_limits.hpp"
 
 #include <caf/send.hpp>
 
@@ -49,6 +51,17 @@ std::optional<gid_t> find_group(const std::string& name) {
   return found ? std::optional(found->gr_gid) : std::nullopt;
 }
 
+// A program that connects to an address of its own host also has it as its
+// source.
+bool is_from_own_host(int socket, const std::string& peer) {
+  sockaddr_storage own{};
+  socklen_t size = sizeof own;
+  auto* address = reinterpret_cast<sockaddr*>(&own);
+  return http::remote_address(peer).empty() ||
+         (::getsockname(socket, address, &size) == 0 &&
+          io::address_text(address) == peer);
+}
+
 } // namespace
 
 status set_owner(const std::string& path, const unix_socket_settings& to) {
@@ -78,8 +91,9 @@ status set_owner(const std::string& path, const unix_socket_settings& to) {
 }
 
 status http_service::open(const agent_config& config) {
-  counts_ = std::make_shared<io::connection_counts>(
-      config.limits.http_max_conns_per_client);
+  raise_descriptors_max(); // each watch, agent and proxy has a connection
+  counts_ = std::make_shared<io::connection_counts>(0);
+  limit_connections(config.limits);
   excess_counts_ = std::make_shared<io::connection_counts>(
       excess_connections_per_client_max);
   has_https_ = !config.addresses.https.empty();
@@ -194,7 +208,10 @@ void http_service::on_socket(int socket, std::string peer, bool is_secure) {
 
 void http_service::begin(const http_loop& where, int socket,
                          const std::string& peer, const secure_ptr& secure) {
-  bool is_excess = !counts_->add(peer);
+  // The programs of this host share an address, so `client_memory` limits them
+  // by their tokens instead.
+  bool is_excess =
+      !counts_->add(peer, !limits_own_host_ && is_from_own_host(socket, peer));
   if (is_excess)
     symptoms::count(
         symptoms::channel::http, symptoms::outcome::rejected,

@@ -39,7 +39,10 @@ public:
   status configure(const tls_settings& files, const signed_identity& more = {});
 
   /// Any thread.
-  void limit_connections(int per_client) { counts_->set_limit(per_client); }
+  void limit_connections(const limit_settings& limits) {
+    counts_->set_limit(limits.http_max_conns_per_client);
+    limits_own_host_ = limits.has_http_max_conns;
+  }
 
   /// Stops accepting; on the first lane's thread.
   void stop();
@@ -63,6 +66,7 @@ private:
   std::shared_ptr<io::connection_counts> excess_counts_; // being rejected
   std::vector<std::unique_ptr<io::listener>> listeners_;
   std::vector<std::string> greetings_; // for the log, once they accept
+  std::atomic<bool> limits_own_host_ = false;
   bool has_https_ = false;
   bool has_grpc_tls_ = false;
   std::mutex mutex_;  // guards what follows

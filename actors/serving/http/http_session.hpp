@@ -159,6 +159,11 @@ bool admit_active_request(http_session_state& session, const open_request& call,
 /// Charges the buffered input and the request in progress.
 void charge_session(http_session_state& session);
 
+/// A client agent forwards tokens without resolving them. When connections are
+/// many, this resolves the token and moves the connection to its account.
+void identify_connection(http_session_state& session, const open_request& call,
+                         const std::string& token);
+
 /// Whether the active request must pass `wait_for_turn` before it is decoded.
 bool must_wait(http_session_state& session);
 void wait_for_turn(const open_request& call, http_session_state& session,

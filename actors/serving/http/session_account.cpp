@@ -1,5 +1,6 @@
 #include "actors/serving/http/http_session.hpp"
 
+#include "actors/base/client_memory.hpp"
 #include "actors/runtime/client_turns.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/http/audited.hpp"
@@ -53,6 +54,10 @@ client_id client_of_input(const http_session_state& session) {
 } // namespace
 
 void charge_session(http_session_state& session) {
+  if (session.request_id > 0)
+    session.stream->set_idle(session.is<awaiting_request>() &&
+                             session.connection->idle() &&
+                             !session.has_output_backlog());
   auto bytes = session.connection->input_bytes();
   const http::request* request = nullptr;
   if (const auto* active = std::get_if<active_request>(&session.activity))
@@ -71,6 +76,21 @@ void charge_session(http_session_state& session) {
   session.stream->hold(is_arriving ? client_of_input(session)
                                    : session.usage.client(),
                        is_ordinary ? 0 : bytes, is_arriving && !is_ordinary);
+}
+
+void identify_connection(http_session_state& session, const open_request& call,
+                         const std::string& token) {
+  const auto& services = *session.services;
+  if (!services.has_no_state || token.empty() ||
+      !client_memory().has_many_connections() ||
+      session.usage.client() == client_of(token, {}) ||
+      !services.access->must_ask(token))
+    return;
+  when_known(call, services, token, [&session, call, token] {
+    session.usage.identify(call, *session.services, token);
+    session.has_charged_input =
+        true; // makes `charge_session` update the charge
+  });
 }
 
 // A snapshot in transfer and the callers of `own_api` have their own pace.

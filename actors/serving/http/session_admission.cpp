@@ -45,6 +45,7 @@ bool admit_active_request(http_session_state& session, const open_request& call,
     session.outcome.await_name(services,
                                {.address = session.stream->peer_address()},
                                session.usage.client(), request);
+  identify_connection(session, call, token);
   if (throttle_request(call, services, request, routed, token))
     return false;
   auto denial = admit_request(services, request, routed, *session.stream,

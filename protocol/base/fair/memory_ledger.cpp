@@ -78,6 +78,9 @@ struct memory_ledger::entry {
   eviction_rank rank;
   bool is_booked = false;
   std::atomic<bool> is_evicted = false;
+  bool is_connection = false;          // only the charge's owner uses it
+  std::uint64_t connection_serial = 0; // 0: not counted as a connection
+  std::atomic<connection_activity> activity = connection_activity::opening;
 };
 
 struct memory_ledger::books {
@@ -88,7 +91,16 @@ struct memory_ledger::books {
     std::map<eviction_rank, entry*> charges;
   };
   using account = std::array<subaccount, memory_uses>;
-  using evictors = std::vector<std::pair<memory_use, memory_charge::evictor>>;
+  struct client_connections {
+    std::map<std::uint64_t, entry*> by_serial;
+    std::uint64_t last_examined = 0; // by the search for an idle one
+  };
+  struct eviction {
+    memory_use use;
+    memory_charge::evictor evict;
+    bool frees_connection = false;
+  };
+  using evictors = std::vector<eviction>;
 
   static std::size_t bytes_of(const account& owner, std::size_t uses) {
     std::size_t bytes = 0;
@@ -133,12 +145,67 @@ struct memory_ledger::books {
       by_size.emplace(bytes_of(owner, evictable_uses), client);
   }
 
-  void evict_first(const subaccount& part, evictors& evicted) {
-    auto& victim = *part.charges.begin()->second;
+  void add_connection(entry& charge) {
+    const auto client = charge.holding.client;
+    auto& own = connections[client].by_serial;
+    by_connections.erase({own.size(), client});
+    charge.connection_serial = ++last_serial;
+    own.emplace(charge.connection_serial, &charge);
+    by_connections.emplace(own.size(), client);
+    has_many_connections = ++connection_count > limits.connections / 8;
+  }
+
+  void remove_connection(entry& charge) {
+    if (charge.connection_serial == 0)
+      return;
+    const auto client = charge.holding.client;
+    auto& own = connections.at(client).by_serial;
+    by_connections.erase({own.size(), client});
+    own.erase(std::exchange(charge.connection_serial, 0));
+    if (own.empty())
+      connections.erase(client);
+    else
+      by_connections.emplace(own.size(), client);
+    has_many_connections = --connection_count > limits.connections / 8;
+  }
+
+  // A recent connection may belong to any client until its request has arrived.
+  bool is_idle(const entry& connection) const {
+    const connection_activity activity = connection.activity;
+    return activity == connection_activity::idle ||
+           (activity == connection_activity::opening &&
+            last_serial - connection.connection_serial >
+                limits.connections / 2);
+  }
+
+  // The search holds the lock, so it is bounded, and the next one continues it.
+  entry& least_needed(client_connections& own) const {
+    constexpr std::size_t examined_max = 256;
+    const auto examined = std::min(own.by_serial.size(), examined_max);
+    auto next = own.by_serial.upper_bound(own.last_examined);
+    for (std::size_t i = 0; i < examined; ++i, ++next) {
+      if (next == own.by_serial.end())
+        next = own.by_serial.begin();
+      own.last_examined = next->first;
+      if (is_idle(*next->second))
+        return *next->second;
+    }
+    auto newest = own.by_serial.rbegin();
+    for (std::size_t i = 0; i < examined; ++i, ++newest)
+      if (newest->second->activity == connection_activity::watching)
+        return *newest->second;
+    return *own.by_serial.begin()->second;
+  }
+
+  eviction evict(entry& victim) {
     unbook(victim);
+    remove_connection(victim);
     victim.is_evicted = true;
-    evicted.emplace_back(static_cast<memory_use>(victim.use),
-                         std::move(victim.evict));
+    return {static_cast<memory_use>(victim.use), std::move(victim.evict)};
+  }
+
+  void evict_first(const subaccount& part, evictors& evicted) {
+    evicted.push_back(evict(*part.charges.begin()->second));
   }
 
   void count_rejection(memory_use use) {
@@ -178,6 +245,8 @@ struct memory_ledger::books {
     if (charge.is_evicted)
       return {};
     unbook(charge);
+    if (holding.client != charge.holding.client)
+      remove_connection(charge);
     // A response above the total limit exists already, and may as well be sent.
     for (auto& block : holding.shared)
       block.bytes = std::min(block.bytes, limits.total_bytes / 3 * 2);
@@ -190,7 +259,14 @@ struct memory_ledger::books {
                              ? updates
                              : -charge.first_update};
     book(charge);
+    if (charge.is_connection && charge.connection_serial == 0)
+      add_connection(charge);
     evictors evicted;
+    while (connection_count > limits.connections) {
+      auto& largest = connections.at(by_connections.rbegin()->second);
+      evicted.emplace_back(evict(least_needed(largest))).frees_connection =
+          true;
+    }
     while (exceeds_own_limit(charge.holding.client, charge.use))
       evict_first(accounts.at(charge.holding.client).at(charge.use), evicted);
     while (exceeds_total_limit()) {
@@ -205,17 +281,24 @@ struct memory_ledger::books {
 
   std::atomic<std::uint64_t> rejections = 0;
   std::atomic<void (*)(memory_use)> report = nullptr;
+  std::atomic<void (*)()> report_connection = nullptr;
+  std::atomic<bool> has_many_connections = false;
   std::mutex mutex; // guards what follows, and the entries
   memory_limits limits;
   std::map<client_id, account> accounts;
   std::set<std::pair<std::size_t, client_id>> by_size; // of evictable bytes
   account totals;                                      // only the sums
   std::int64_t updates = 0;
+  std::map<client_id, client_connections> connections;
+  std::set<std::pair<std::size_t, client_id>> by_connections;
+  std::size_t connection_count = 0;
+  std::uint64_t last_serial = 0;
 };
 
 memory_ledger::entry::~entry() {
   const std::scoped_lock lock(ledger->mutex);
   ledger->unbook(*this);
+  ledger->remove_connection(*this);
 }
 
 memory_ledger::memory_ledger(const memory_limits& limits)
@@ -232,8 +315,21 @@ void memory_ledger::set_limits(const memory_limits& limits) {
   books_->limits = limits;
 }
 
+memory_limits memory_ledger::limits() const {
+  const std::scoped_lock lock(books_->mutex);
+  return books_->limits;
+}
+
 void memory_ledger::set_reporter(void (*report)(memory_use)) {
   books_->report = report;
+}
+
+void memory_ledger::set_connection_reporter(void (*report)()) {
+  books_->report_connection = report;
+}
+
+bool memory_ledger::has_many_connections() const {
+  return books_->has_many_connections;
 }
 
 bool memory_ledger::admits(memory_use use, client_id client,
@@ -287,12 +383,22 @@ memory_charge::memory_charge(memory_ledger& ledger, memory_use use,
 
 bool memory_charge::update(memory_holding holding) {
   if (entry_ && (holding.awaits_client || holding != entry_->holding))
-    for (auto& [use, evict] :
+    for (auto& [use, evict, frees_connection] :
          entry_->ledger->update(*entry_, std::move(holding))) {
       evict();
-      entry_->ledger->count_rejection(use);
+      if (!frees_connection)
+        entry_->ledger->count_rejection(use);
+      else if (auto* report = entry_->ledger->report_connection.load())
+        report();
     }
   return !is_evicted();
+}
+
+void memory_charge::set_activity(connection_activity activity) {
+  if (!entry_)
+    return;
+  entry_->is_connection = true;
+  entry_->activity.store(activity, std::memory_order_relaxed);
 }
 
 bool memory_charge::is_evicted() const {

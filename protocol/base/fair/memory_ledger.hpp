@@ -32,6 +32,14 @@ inline constexpr std::size_t large_charge_bytes = 128U << 10;
 /// one huge response or gateway works where the agent has the memory for it.
 inline constexpr std::size_t exempt_large_charges = 4;
 
+/// Decides which of a client's connections is closed at the limit.
+enum class connection_activity : std::uint8_t {
+  opening, ///< Its first request has not arrived.
+  idle,
+  watching, ///< It has a blocking query, which its client can repeat.
+  busy,
+};
+
 struct memory_limits {
   static constexpr std::size_t none = SIZE_MAX / 8;
   struct of_use {
@@ -42,6 +50,7 @@ struct memory_limits {
 
   std::size_t total_bytes = none;
   std::array<of_use, memory_uses> uses{};
+  std::size_t connections = none; // of all clients
 
   of_use& operator[](memory_use use) {
     return uses.at(static_cast<std::size_t>(use));
@@ -76,8 +85,11 @@ public:
 
   /// Lower limits evict charges when the next one is updated.
   void set_limits(const memory_limits& limits);
+  memory_limits limits() const;
   /// Called after each eviction and each failed admission, on any thread.
   void set_reporter(void (*report)(memory_use));
+  /// Called instead for an eviction at the limit on connections.
+  void set_connection_reporter(void (*report)());
 
   /// Whether the client may add bytes that cannot be evicted. Clients share the
   /// limit of the use as they share a `fair_quota`.
@@ -85,6 +97,9 @@ public:
 
   std::size_t held_by(client_id client) const;
   std::size_t total() const;
+  /// Whether there are so many connections that their owners may soon matter.
+  /// It takes no lock.
+  bool has_many_connections() const;
   /// The evictions and failed admissions so far.
   std::uint64_t rejections() const;
 
@@ -115,6 +130,11 @@ public:
   /// one. Returns false if this charge is evicted, after which it counts as 0.
   bool update(memory_holding holding);
   bool is_evicted() const;
+
+  /// Makes this the charge of a connection, from its next update on. Above the
+  /// limit on connections, the client with the most loses an idle one, or else
+  /// its newest blocking query, or else its oldest. This takes no lock.
+  void set_activity(connection_activity activity);
 
 private:
   std::unique_ptr<memory_ledger::entry> entry_;

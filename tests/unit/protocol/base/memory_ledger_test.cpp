@@ -50,6 +50,47 @@ TEST_CASE_FIXTURE(ledger_fixture, "a stalled reader loses before its token's "
   CHECK(evicted == "b");
 }
 
+struct connections_fixture : ledger_fixture {
+  using enum connection_activity;
+
+  connections_fixture() { ledger.set_limits({.connections = 6}); }
+  void connect(std::string_view names, client_id client,
+               connection_activity activity) {
+    for (const char name : names) {
+      charges[name] = {ledger, use, [=, this] { evicted += name; }};
+      charges[name].set_activity(activity);
+      charges[name].update({client, 1});
+    }
+  }
+};
+
+TEST_CASE_FIXTURE(
+    connections_fixture,
+    "the client with the most connections loses the one that it needs least") {
+  connect("x", quiet, idle);
+  connect("a", noisy, busy);
+  connect("bc", noisy, watching);
+  connect("d", noisy, idle);
+  connect("efghi", noisy, busy);
+  CHECK(evicted == "dcba");
+  charges.erase('i');
+  connect("y", quiet, idle);
+  CHECK(evicted == "dcba");
+}
+
+TEST_CASE_FIXTURE(connections_fixture,
+                  "silent connections do not displace a new one") {
+  connect("abcdefgh", noisy, opening);
+  CHECK(evicted == "ab");
+}
+
+TEST_CASE_FIXTURE(connections_fixture, "a connection moves to its token") {
+  connect("xyabcd", quiet, idle);
+  hold("abcd", {noisy, 1});
+  connect("z", quiet, opening);
+  CHECK(evicted == "a");
+}
+
 TEST_CASE_FIXTURE(ledger_fixture, "a shared body counts once") {
   hold("abcdef", {noisy, 0, {{this, 60 * mib}}});
   hold("x", {quiet, 0, {{this, 60 * mib}}});
