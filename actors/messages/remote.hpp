@@ -63,8 +63,8 @@ typename Inspector::result_type inspect(Inspector& f, settings& x) {
 
 namespace praetor::actors {
 
-/// Requests of other nodes that a server executes at once; further ones are
-/// refused. Most of them are blocking queries, which cost little.
+/// Requests of other nodes that any server executes at once, besides blocking
+/// queries. With more memory, `queued_requests_limit` allows more.
 inline constexpr std::size_t remote_requests_max = 65'536;
 
 /// The header with the address of the client whose request a node forwards.

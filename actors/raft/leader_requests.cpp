@@ -1,5 +1,6 @@
 #include "actors/raft/leader_requests.hpp"
 
+#include "actors/base/client_memory.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/transport/reply_parts.hpp"
 #include "actors/transport/state_index.hpp"
@@ -30,10 +31,10 @@ void hold(leader_client_ptr self, leader_client_state::waiting what) {
   auto& state = self->state;
   if (state.time->now() >= what.until)
     return what.give_up(no_leader());
-  if (state.held.size() >= leader_waiters_max)
+  if (state.held.size() >= queued_requests_limit(leader_waiters_max))
     return what.give_up(fail(
         errc::unavailable,
-        std::to_string(leader_waiters_max) +
+        std::to_string(state.held.size()) +
             " requests are already waiting for a leader, which is the limit"));
   state.held.push_back(std::move(what));
   tick_soon(self);

@@ -352,15 +352,6 @@ void on_state_update(blocking_queries_ptr self, const state_update& note) {
   tell_soon(self);
 }
 
-void refuse(blocking_queries_ptr self, const watch_request& asked) {
-  self->send(
-      asked.who, at::watch::value,
-      watch_answer{asked.number,
-                   http::error_reply(
-                       429, "too many blocking queries: the limit of " +
-                                std::to_string(watchers_max) + " is reached")});
-}
-
 span stretched(blocking_queries_state& state, span wait) {
   auto most = static_cast<std::uint64_t>(wait.count() / jitter_fraction) + 1;
   return wait + span{static_cast<std::int64_t>(state.chance.below(most))};
@@ -376,8 +367,6 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
       is_read_from_consul(*newest, wanted.query))
     return tell(self, asked.who, asked.number, asked.asked,
                 watching_client(wanted, asked.client));
-  if (state.watchers >= watchers_max)
-    return refuse(self, asked);
   auto& slot = state.groups[wanted.cache_key];
   if (!slot) {
     slot = std::make_unique<group>();

@@ -12,10 +12,6 @@
 
 namespace praetor::actors {
 
-/// Blocking queries that may wait on one loop at once. Some hundred bytes
-/// each; beyond it the client is told to come back.
-inline constexpr std::size_t watchers_max = 200'000;
-
 /// Watchers that are remembered after they were answered, so that one who does
 /// not come back is seen to fall behind; and the most that one loop lists.
 inline constexpr std::size_t watchers_listed_max = 1024;

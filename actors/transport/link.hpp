@@ -58,8 +58,10 @@ struct link_limits {
   /// this, the connecting side rejects requests, and the other reads none.
   std::size_t control_queue_bytes_max = 8u << 20;
   std::size_t bulk_queue_bytes_max = 32u << 20;
-  /// Requests that may wait on one connection: some seconds of full load.
-  std::size_t pending_max = 1u << 16;
+  /// Requests that may wait on one connection. One to another datacenter
+  /// carries the blocking queries of a whole fleet, which are charged to their
+  /// clients.
+  std::size_t pending_max = 1u << 20;
   /// Incoming connections: those of 10,000 agents, with room.
   std::size_t accepted_max = 16'384;
   /// Those of one address; 0: no such limit, for many agents may share one.

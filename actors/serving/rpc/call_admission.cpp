@@ -41,21 +41,19 @@ void limit_body(const rpc_server_state& state, http::request& request) {
     request.body.clear();
 }
 
-// A fleet's blocking queries are most of the calls. They have a quota of their
-// own, so that they can neither displace each other nor ordinary requests.
-bool charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
+// A fleet's blocking queries are most of the calls. Only their memory limits
+// them, and they do not count against the limit of ordinary requests.
+void charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
   constexpr std::size_t call_bytes = 2048; // with its entries in the indexes
   auto& waiting = self->state.calls.at(number);
   const auto client = waiting.usage.client();
-  waiting.lease = self->state.waiting.acquire(client);
-  if (!waiting.lease)
-    return false;
+  if (!std::exchange(waiting.is_waiting, true))
+    ++self->state.waiting_calls;
   waiting.charge = {client_memory(), memory_use::request,
                     [send = sender_to(self), number] {
                       send(at::watch::value, watch_answer{number, nullptr});
                     }};
   waiting.charge.update({client, call_bytes + waiting.request_bytes});
-  return true;
 }
 
 std::optional<token_grant> grant_for(const serving_parts& with,
@@ -121,6 +119,9 @@ bool admit_call(rpc_server_state& server, const open_request& call,
   opened.request_bytes +=
       other_token_bytes * std::ranges::count(origin.headers, other_token_header,
                                              &http::header::name);
+  constexpr std::size_t subscription_bytes = 1024;
+  if (is_subscription(origin))
+    opened.request_bytes += subscription_bytes;
   // Only HTTP sessions set these. An agent's own requests, such as those for
   // alias checks and for resolving tokens, are never throttled.
   const bool is_from_client = opened.takes_parts || !opened.by.address.empty();

@@ -1,5 +1,6 @@
 #include "actors/serving/rpc/rpc_server.hpp"
 
+#include "actors/base/client_memory.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/runtime/client_turns.hpp"
@@ -54,6 +55,7 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   PRAETOR_ASSERT(found != state.calls.end());
   auto one = std::move(found->second);
   state.calls.erase(found);
+  state.waiting_calls -= one.is_waiting ? 1 : 0;
   state.numbers.erase(one.ticket);
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);
@@ -97,12 +99,6 @@ void finish(rpc_server_ptr self, std::uint64_t number,
     deliver(self, number, reply_head_of(*what, source), what->body);
 }
 
-http::rendered_ptr too_many_calls() {
-  return http::error_reply(429, "too many forwarded requests: the limit of " +
-                                    std::to_string(remote_requests_max) +
-                                    " is reached");
-}
-
 class rpc_responder final : public responder {
 public:
   explicit rpc_responder(rpc_server_ptr self) : self_(self) {}
@@ -125,8 +121,7 @@ public:
   }
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
-    if (!charge_waiting_call(self_, number))
-      return answer(number, too_many_calls(), nullptr);
+    charge_waiting_call(self_, number);
     leave({this, number}, *self_->state.with, tracing::part::wait);
     auto& one = self_->state.calls.at(number);
     one.asked = asked;
@@ -164,8 +159,8 @@ void forward(rpc_server_ptr self, const open_request& to,
   auto& state = self->state;
   if (!state.with->datacenters)
     return to.answer(where.refused);
-  if (is_read(asked) && !charge_waiting_call(self, to.number))
-    return to.answer(too_many_calls());
+  if (is_read(asked))
+    charge_waiting_call(self, to.number);
   state.with->count_request("rpc.cross-dc");
   state.calls.at(to.number).is_remote = true;
   // An ACL request can return here, where its ticket is in use.
@@ -432,10 +427,12 @@ std::optional<open_request>
 begin_call(rpc_server_ptr self, model::author requester,
            std::function<void(remote_reply)> deliver, bool is_urgent) {
   auto& state = self->state;
-  const auto limit = remote_requests_max * (is_urgent ? 2 : 1);
-  if (state.calls.size() >= limit &&
-      state.calls.size() - state.waiting.used() >= limit) {
-    deliver(refusal(429, *too_many_calls()->body));
+  const auto running = state.calls.size() - state.waiting_calls;
+  if (running >= remote_requests_max && // avoids the ledger's lock
+      running >=
+          queued_requests_limit(remote_requests_max) * (is_urgent ? 2 : 1)) {
+    deliver(refusal(429, "too many forwarded requests: the limit of " +
+                             std::to_string(running) + " is reached"));
     return std::nullopt;
   }
   state.with->count_request(request_counter::rpc);

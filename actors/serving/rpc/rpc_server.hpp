@@ -51,7 +51,7 @@ struct rpc_server_state : rpc_server_parts {
     request_usage usage;
     outcome_watch watch;
     std::size_t request_bytes = 0;
-    quota_lease lease;                         // of `waiting`
+    bool is_waiting = false;
     memory_charge charge;                      // while it waits
     std::shared_ptr<client_presence> presence; // created on demand
   };
@@ -59,7 +59,7 @@ struct rpc_server_state : rpc_server_parts {
   std::unique_ptr<responder> answers;             // the server's own
   std::map<std::uint64_t, call> calls;            // by our own number
   std::map<std::uint64_t, std::uint64_t> numbers; // by ticket
-  fair_quota waiting{remote_requests_max};
+  std::size_t waiting_calls = 0;
   std::uint64_t next_number = 1;
   reply_rests rests{1};
   std::optional<timer_id> rests_timer;
@@ -96,9 +96,8 @@ std::string acl_datacenter_of(const serving_parts& with,
 /// Applies this server's limit to the body of a forwarded request.
 void limit_body(const rpc_server_state& state, http::request& request);
 
-/// For a call that may wait long. Returns false if its client has too many. An
-/// eviction arrives as a `watch_answer`.
-bool charge_waiting_call(rpc_server_ptr self, std::uint64_t number);
+/// For a call that may wait long. An eviction arrives as a `watch_answer`.
+void charge_waiting_call(rpc_server_ptr self, std::uint64_t number);
 
 bool must_forward_to_leader(http::runs_on node, const shared_state& source);
 

@@ -74,11 +74,7 @@ http::rendered_ptr view_publisher::subscribe(std::uint64_t call, fetch& added,
   std::ranges::move(others, std::back_inserter(added.tokens));
   if (!revalidate(added))
     return http::empty_reply(view_protocol::reset_status);
-  added.subscription = subscriptions_.acquire(added.client);
-  if (!added.subscription)
-    return http::error_reply(429, "too many subscriptions: the limit of " +
-                                      std::to_string(subscriptions_max) +
-                                      " is reached");
+  added.is_subscription = true;
   for (const auto& token : added.tokens) {
     subscribers_[token.secret].insert(call);
     // The server's condition or the token may change back before the next
@@ -103,7 +99,7 @@ bool view_publisher::defer(const open_request& call,
   // may have changed while a worker made it.
   if (response->content_type == view_protocol::patch_type)
     if (auto& pending = fetches_.at(call.number);
-        pending.subscription && !revalidate(pending)) {
+        pending.is_subscription && !revalidate(pending)) {
       call.answer(http::empty_reply(view_protocol::reset_status));
       return true;
     }
@@ -217,7 +213,7 @@ void view_publisher::note_changed_tokens() {
 
 bool view_publisher::needs_checks() const {
   auto* records = with_.readers->records();
-  return subscriptions_.used() > 0 || bodies_.bytes() > 0 ||
+  return !subscribers_.empty() || bodies_.bytes() > 0 ||
          (records && records->lists().bytes() > 0);
 }
 

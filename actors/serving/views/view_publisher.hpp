@@ -15,9 +15,6 @@ namespace praetor::actors {
 /// How often subscriptions are checked for outdated stamps.
 inline constexpr span stamp_check_interval = std::chrono::milliseconds(250);
 
-/// Leaves room for other requests. A rejected agent polls instead.
-inline constexpr std::size_t subscriptions_max = remote_requests_max / 2;
-
 class view_publisher {
 public:
   view_publisher(const serving_parts& with, std::uint64_t seed)
@@ -47,7 +44,7 @@ private:
     std::vector<stamped_token> tokens;
     std::uint64_t base = 0;
     client_id client{};
-    quota_lease subscription; // null for a single fetch
+    bool is_subscription = false;
     bool was_deferred = false;
     patch_base records = {};
     std::optional<std::string> scope = {};
@@ -72,7 +69,6 @@ private:
   const serving_parts& with_;
   sent_bodies bodies_;
   std::map<std::uint64_t, fetch> fetches_;
-  fair_quota subscriptions_{subscriptions_max};
   /// The calls of the subscriptions, by token.
   std::map<std::string, std::set<std::uint64_t>> subscribers_;
   /// What all stamps depended on at the last check, and the tokens at that

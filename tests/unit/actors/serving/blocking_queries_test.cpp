@@ -241,22 +241,17 @@ TEST_CASE_FIXTURE(watch_fixture,
   CHECK(answered() == numbers{1, 2, 3});
 }
 
-TEST_CASE_FIXTURE(watch_fixture, "beyond the limit a client is told to come "
-                                 "back, and the others wait on") {
+TEST_CASE_FIXTURE(watch_fixture, "5,000 hosts can hold 41 watches each") {
+  constexpr std::uint64_t watchers = 205'000;
   raft.set_key("k", "1");
   auto asked = asks(query_kind::kv_get, "k");
   asked->options.index = 1;
-  for (std::uint64_t i = 1; i <= watchers_max; ++i)
+  for (std::uint64_t i = 1; i <= watchers; ++i)
     world.post(keeper, at::watch::value, watch_request{session, i, asked});
   world.settle();
   CHECK(heard.empty());
-  watch(watchers_max + 1, asked, 1);
-  REQUIRE(answered() == numbers{watchers_max + 1});
-  CHECK(heard[0].answer->status == 429);
   raft.set_key("k", "2");
-  CHECK(heard.size() == watchers_max + 1);
-  watch(watchers_max + 2, query_kind::kv_get, "k"); // there is room again
-  CHECK(heard.size() == watchers_max + 1);
+  CHECK(heard.size() == watchers);
 }
 
 TEST_CASE_FIXTURE(watch_fixture, "what nobody waits for is forgotten") {
