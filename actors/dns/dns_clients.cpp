@@ -37,7 +37,7 @@ bool throttle_dns_query(dns_responder_ptr self, const dns_question& question,
                      token.empty() ? nullptr : &token);
   if (limit)
     delay_rejection(
-        self, with, *limit,
+        self, with, client_at(limit->id), /*is_brief=*/false,
         [port = question.from,
          failure = dns::server_failure(*question.packet, rules.has_recursors)] {
           if (!failure.empty())

@@ -12,7 +12,7 @@ from busy_clients import Token, operator, row_of, statuses
 from node import check, contains, equal, main, test, until
 from vault_server import SLOW, Vault, vault_program
 
-CONNECTIONS = 64
+CONNECTIONS = 32  # the rejections of further ones are delayed only briefly
 RATE = 2
 SAMPLES = 30
 

@@ -18,9 +18,10 @@ struct rejection_timer_state {
 
 rejection_timer_actor::behavior_type rejection_timer(
     io::pinned_ptr<rejection_timer_actor, rejection_timer_state> self,
-    clock* time) {
+    clock* time, bool is_brief) {
   return {[=](at::watch) {
-            time->remind(self, throttle_delay, at::expire::value);
+            time->remind(self, is_brief ? brief_throttle_delay : throttle_delay,
+                         at::expire::value);
             return self->state.waiting.emplace_back(
                 self->make_response_promise<bool>());
           },
@@ -114,16 +115,17 @@ storage::client_limit_ptr exceeded_limit(const serving_parts& with,
 }
 
 bool delay_rejection(caf::scheduled_actor* self, const serving_parts& with,
-                     const model::client_limit& limit,
+                     client_id client, bool is_brief,
                      const std::function<void()>& reject) {
   auto& throttle = *with.throttle;
-  auto lease = throttle.delayed.acquire(client_at(limit.id));
+  auto lease = throttle.buckets->delayed().acquire(client);
   if (!lease)
     return false;
-  if (!throttle.timer)
-    throttle.timer =
-        io::spawn_on(self->system(), throttle.loop, rejection_timer, with.time);
-  request(self, throttle.timer, at::watch::value)
+  auto& timer = is_brief ? throttle.brief_timer : throttle.timer;
+  if (!timer)
+    timer = io::spawn_on(self->system(), throttle.loop, rejection_timer,
+                         with.time, is_brief);
+  request(self, timer, at::watch::value)
       .then([reject, lease](bool) { reject(); },
             [reject](caf::error&) { reject(); });
   return true;
@@ -139,7 +141,11 @@ bool throttle_request(const open_request& call, const serving_parts& with,
     return false;
   auto reject = if_awaited<bool>(
       call, [call, limit](bool) { call.answer(throttled_response(*limit)); });
-  if (!delay_rejection(call.actor(), with, *limit, [reject] { reject(true); }))
+  const auto host = call.client();
+  const bool is_brief = with.throttle->buckets->delayed().held_by(host) >=
+                        long_rejections_per_host_max;
+  if (!delay_rejection(call.actor(), with, host, is_brief,
+                       [reject] { reject(true); }))
     call.answer(throttled_response(*limit));
   else if (with.access != nullptr && with.access->must_ask(token))
     when_known(call, with, token, [] {}); // it may be a management token

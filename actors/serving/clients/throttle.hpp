@@ -20,7 +20,11 @@ struct routed;
 namespace praetor::actors {
 
 inline constexpr span throttle_delay = std::chrono::seconds(1);
-/// Delayed rejections per loop. Further ones are sent at once.
+/// A delayed rejection occupies a connection that other programs of its host
+/// may need. Beyond this many for one host, the delay is therefore brief.
+inline constexpr std::size_t long_rejections_per_host_max = 32;
+inline constexpr span brief_throttle_delay = std::chrono::milliseconds(50);
+/// Delayed rejections per server. Further ones are sent at once.
 inline constexpr std::size_t delayed_rejections_max = 4096;
 
 /// The buckets of the limits. All loops share them, but only the requests of
@@ -29,14 +33,16 @@ class limit_buckets {
 public:
   bool take(const storage::client_limit_ptr& limit,
             const storage::client_limit_table& current, instant now);
+  fair_quota& delayed() { return delayed_; }
 
 private:
+  fair_quota delayed_{delayed_rejections_max};
   std::mutex mutex_;
   std::map<storage::client_limit_ptr, token_bucket> buckets_;
   instant latest_; // the loops' clocks differ slightly
 };
 
-/// Responds to each request after `throttle_delay`.
+/// Responds to each request after a fixed delay.
 using rejection_timer_actor =
     caf::typed_actor<caf::replies_to<at::watch>::with<bool>,
                      caf::reacts_to<at::expire>>;
@@ -46,7 +52,7 @@ struct client_throttle {
   std::shared_ptr<limit_buckets> buckets;
   io::loop* loop = nullptr;
   rejection_timer_actor timer = {}; // spawned on first use
-  fair_quota delayed{delayed_rejections_max};
+  rejection_timer_actor brief_timer = {};
 };
 
 inline bool has_client_limits(const serving_parts& with) {
@@ -65,7 +71,7 @@ storage::client_limit_ptr exceeded_limit(const serving_parts& with,
 /// Calls `reject` in a later turn of `self`. Returns false instead if too many
 /// rejections are waiting.
 bool delay_rejection(caf::scheduled_actor* self, const serving_parts& with,
-                     const model::client_limit& limit,
+                     client_id client, bool is_brief,
                      const std::function<void()>& reject);
 
 /// Returns true if the request exceeds a limit. It then gets status 429.

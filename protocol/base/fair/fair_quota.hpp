@@ -57,6 +57,12 @@ public:
             }};
   }
 
+  std::size_t held_by(client_id client) const {
+    const std::scoped_lock lock(usage_->mutex);
+    auto found = usage_->by_client.find(client);
+    return found == usage_->by_client.end() ? 0 : found->second;
+  }
+
   std::size_t used() const {
     const std::scoped_lock lock(usage_->mutex);
     return usage_->total;
