@@ -202,6 +202,7 @@ struct raft_peer_state : raft_peer_parts {
   storage::quota_ledger ledger;
   std::string quota_server; // the name of the one with the lowest quota
   instant quota_due{};
+  instant owner_search_due{};
   modify_index reapable = 0;    // the newest index at the previous poll
   modify_index mesh_reaped = 0; // the services' index at `reap_mesh_indexes`
   bool is_measuring = false;    // a worker has the first deferred write

@@ -7,6 +7,7 @@
 #include "actors/writes/admit.hpp"
 #include "protocol/base/errors.hpp"
 #include "storage/state/quota/growth.hpp"
+#include "storage/state/quota/owners.hpp"
 
 #include <algorithm>
 
@@ -18,7 +19,8 @@ constexpr span quota_interval = std::chrono::seconds(1);
 constexpr span quota_lookup_retry = std::chrono::seconds(30);
 
 constexpr const char* quota_advice =
-    "Delete unused data, or give the server more memory or a higher "
+    "To list the largest owners of data, run: praetor operator clients. Delete "
+    "unused data, or give the server more memory or a higher "
     "limits.storage_quota_bytes. See docs/reference/storage-quota.md.";
 constexpr job_kind quota_warning_job{.name = "storage-quota",
                                      .problem =
@@ -43,6 +45,42 @@ std::string describe_quota_use(std::uint64_t used, std::uint64_t quota) {
 
 bool is_near_quota(std::uint64_t used, std::uint64_t quota) {
   return used > quota / 4 * 3;
+}
+
+using owner_search_actor =
+    caf::typed_actor<caf::replies_to<at::read>::with<std::string>>;
+
+owner_search_actor::behavior_type
+owner_search(std::shared_ptr<const shared_state> node) {
+  return {[node = std::move(node)](at::read) {
+    auto newest = node->state.newest();
+    const auto used = storage::state_memory(*newest);
+    auto text = describe_quota_use(used, node->quota.own);
+    for (const auto& owner : storage::largest_owners(*newest, 1))
+      text += fmt::format(", {}% of it by {} (delete unused ones with: {})",
+                          owner.bytes * 100 / used, owner.description,
+                          owner.removal);
+    return text;
+  }};
+}
+
+// There can be as many owners as records, so a worker finds the largest.
+void warn_of_quota(raft_peer_ptr self) {
+  constexpr int pause_factor = 20; // bounds the share of time that this takes
+  auto& state = self->state;
+  const auto began = state.time->now();
+  if (began < state.owner_search_due)
+    return;
+  state.owner_search_due = instant::max();
+  const std::shared_ptr<const shared_state> node = state.readers;
+  request(self, self->system().spawn(owner_search, node), at::read::value)
+      .then(
+          [self, began](const std::string& usage) {
+            self->state.owner_search_due =
+                began + (pause_factor * (self->state.time->now() - began));
+            self->state.readers->jobs.fail(quota_warning_job, usage);
+          },
+          [self](caf::error&) { self->state.owner_search_due = {}; });
 }
 
 void find_lowest_quota(raft_peer_state& state) {
@@ -87,11 +125,12 @@ void reap_for_space(raft_peer_ptr self, const storage::state& current) {
   auto upto = std::exchange(state.reapable, storage::newest_index(current));
   const std::uint64_t quota = state.readers->quota.lowest;
   auto used = storage::state_memory(current);
+  const auto space = storage::uncontended_bytes(quota);
   auto is_ripe = [&](const auto& shard) {
     return shard.oldest_tombstone() <= upto;
   };
   if (state.leads && !state.refused_save && is_near_quota(used, quota) &&
-      storage::tombstone_bytes(current) > quota - std::min(quota, used) &&
+      storage::tombstone_bytes(current) > space - std::min(space, used) &&
       std::ranges::any_of(current.shards, is_ripe) &&
       append_own(state, model::reap_tombstones{upto}))
     flush_soon(self);
@@ -112,10 +151,13 @@ void reap_mesh_for_space(raft_peer_ptr self, const storage::state& current) {
   flush_soon(self);
 }
 
-error reject_for_quota(raft_peer_state& state, std::uint64_t needed) {
+error reject_for_quota(raft_peer_state& state, const storage::growth& write) {
+  const auto needed = write.bytes;
   auto usage =
       describe_quota_use(state.ledger.used(), state.readers->quota.lowest) +
       " (limits.storage_quota_bytes of server " + state.quota_server + ")";
+  if (!write.owner.empty())
+    usage += ", which leaves no room for " + write.owner;
   if (std::exchange(state.rejected_bytes, needed) == 0)
     log::warn("agent.raft: the storage quota rejects writes: {}. {}", usage,
               quota_advice);
@@ -133,7 +175,8 @@ void log_end_of_rejections(raft_peer_state& state) {
   if (!state.leads)
     state.rejected_bytes = 0;
   if (state.rejected_bytes == 0 ||
-      !state.ledger.admits({std::min(state.rejected_bytes, quota / 4)}))
+      !state.ledger.admits({.bytes = std::min(state.rejected_bytes, quota / 4),
+                            .owner_bytes = quota}))
     return;
   state.rejected_bytes = 0;
   log::info("agent.raft: the storage quota accepts writes again: {}",
@@ -194,7 +237,7 @@ result<std::uint64_t> fit_into_quota(raft_peer_state& state, proposal& write) {
   if (!state.leads && growth->bytes > 0)
     return no_leader(); // the sender retries once the state has caught up
   if (!state.ledger.admits(*growth))
-    return reject_for_quota(state, growth->bytes);
+    return reject_for_quota(state, *growth);
   return growth->bytes;
 }
 
@@ -213,8 +256,7 @@ void watch_quota(raft_peer_ptr self) {
   find_lowest_quota(state);
   auto used = storage::state_memory(*newest);
   if (is_near_quota(used, shared.quota.own))
-    shared.jobs.fail(quota_warning_job,
-                     describe_quota_use(used, shared.quota.own));
+    warn_of_quota(self);
   else
     shared.jobs.succeed(quota_warning_job);
   if (!is_near_quota(used, shared.quota.lowest))

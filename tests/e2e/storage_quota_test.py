@@ -37,9 +37,17 @@ def fill(node, sizes=(100_000, 5000, 1)):
                       for i in range(2000)), "no write was rejected")
 
 
+def overfill(node):
+    """No owner can use up the room of the others, so this lowers the quota."""
+    for i in range(12):
+        node.put(f"/v1/kv/fill/100000/{i}", TEXT * 5)
+    node.define("quota", SMALL)
+    node.restart()
+
+
 @test("every kind of growth is rejected until data is deleted")
 def growth(binary, home):
-    node = server(binary, home, config=SMALL)
+    node = server(binary, home)
     node.put("/v1/session/create")
     writes = [
         ("/v1/kv/fill/100000/0", TEXT * 6),
@@ -49,11 +57,13 @@ def growth(binary, home):
         ("/v1/session/create", {"Name": TEXT}),
         ("/v1/config", {"Kind": "service-defaults", "Name": "web"}),
         ("/v1/query", {"Name": "q", "Service": {"Service": "web"}}, "POST")]
-    fill(node)
+    overfill(node)
     equal([write[0] for write in writes if accepts(node, *write)], [])
     until("doctor's findings", lambda: all(
         text in node.cli("doctor").out
-        for text in ("75% of the quota", "quota rejects writes")))
+        for text in ("75% of the quota", "quota rejects writes",
+                     'keys under "fill/*/"', "kv delete -recurse")))
+    contains(node.cli("operator", "clients").out, 'sessions named "" on node')
     node.http("DELETE", "/v1/kv/fill?recurse").ok()
     equal([write[0] for write in writes if not accepts(node, *write)], [])
     until("no finding", lambda: "quota" not in node.cli("doctor").out)
@@ -63,22 +73,17 @@ def growth(binary, home):
 
 @test("a full store accepts a bounded number of denials")
 def denials(binary, home):
-    node = server(binary, home, config=SMALL | {"connect": {"enabled": True}})
+    node = server(binary, home, config={"connect": {"enabled": True}})
     exact = "/v1/connect/intentions/exact?destination=db&source="
-    sources = [{"Name": "a", "Action": "allow"}]
-    entry = {"Kind": "service-intentions", "Name": "api", "Sources": sources}
-    node.put("/v1/config", entry)
-    fill(node)
-    for name in "x" * 6000, "":
-        while accepts(node, "/v1/session/create", {"Name": name}):
-            pass
+    entry = {"Kind": "service-intentions", "Name": "api"}
+    overfill(node)
     for action in "allow", "deny":
         rule = {"Action": action, "Description": "x" * 500}
         equal([accepts(node, exact + "web", rule),
                accepts(node, "/v1/connect/intentions", rule | {
                    "SourceName": "a", "DestinationName": "b"}, "POST"),
                accepts(node, "/v1/config",
-                       entry | {"Sources": [*sources, rule | {"Name": "b"}]})],
+                       entry | {"Sources": [rule | {"Name": "b"}]})],
               [action == "deny"] * 3)
     check(not all(accepts(node, f"{exact}s{i}", rule) for i in range(500)),
           "the reserve is unlimited")
@@ -86,7 +91,7 @@ def denials(binary, home):
 
 @test("a large health update is truncated to fit into a full store")
 def large_update(binary, home):
-    node = server(binary, home, config=SMALL)
+    node = server(binary, home)
 
     def register(status, output):
         node.put("/v1/catalog/register", {
@@ -95,14 +100,14 @@ def large_update(binary, home):
                 for i in range(30)]})
 
     register("passing", "")
-    fill(node)
+    overfill(node)
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         list(pool.map(register, ["critical"] * 8, ["x" * 4000] * 8))
     equal({(item["Status"], len(item["Output"]))
            for item in node.get("/v1/health/node/n")}, {("critical", 256)})
 
 
-@test("health, locks and membership work in a full store")
+@test("health, locks, deploys and membership work beside leaks")
 def upkeep(binary, home):
     node = server(binary, home, config=SMALL)
 
@@ -119,14 +124,14 @@ def upkeep(binary, home):
     fill(client)
     sessions = [client.put("/v1/session/create").json()["ID"] for _ in "ab"]
     client.put(f"/v1/kv/lock?acquire={sessions[0]}")
-    for name in "x" * 6000, "":
+    for name in "x" * 6000, "y" * 500:
         check(not all(accepts(node, "/v1/session/create", {"Name": name})
                       for _ in range(100)), "the reserve is unlimited")
     client.put("/v1/agent/service/register", {"Name": "new"})
     client.put("/v1/agent/check/update/service:web",
                {"Status": "passing", "Output": "x" * 4000})
     until("the new status", lambda: node.get("/v1/health/service/web?passing"))
-    equal(node.get("/v1/catalog/service/new"), [])
+    until("the new service", lambda: node.get("/v1/catalog/service/new"))
     client.put(f"/v1/session/renew/{sessions[0]}")
     for step in f"release={sessions[0]}", f"acquire={sessions[1]}":
         check(client.put(f"/v1/kv/lock?{step}", "holder").json(), step)
@@ -164,7 +169,7 @@ def tombstones(binary, home):
         path = f"/v1/kv/{i}{TEXT[:8000]}"
         until("space", lambda path=path: accepts(node, path))
         node.http("DELETE", path).ok()
-    check(gauge(node, "used_bytes") <= QUOTA, "the quota is exceeded")
+    check(gauge(node, "used_bytes") <= QUOTA * 9 / 8, "the limit is exceeded")
 
 
 @test("the names of deregistered mesh services give way to new data")

@@ -72,6 +72,15 @@ std::vector<row> stored_group_rows(const char* title, const char* counted,
   return rows;
 }
 
+std::vector<row> stored_owner_rows(const json::value& owners) {
+  std::vector<row> rows{{"Stored data", "Size", "Delete with"}};
+  for (const auto& owner : items_of(owners))
+    rows.push_back({text_of(owner, "Description"),
+                    usage_bytes(number_of(owner, "Bytes")),
+                    text_of(owner, "Removal")});
+  return rows;
+}
+
 std::string clients_text(const json::value& usage) {
   auto text = "Totals of the last " +
               std::to_string(number_of(usage, "Minutes")) + " minutes";
@@ -87,6 +96,7 @@ std::string clients_text(const json::value& usage) {
   const auto& stored = member_of(usage, "Storage");
   add(stored_group_rows("Key prefix", "Keys", member_of(stored, "Prefixes")));
   add(stored_group_rows("Service", "Instances", member_of(stored, "Services")));
+  add(stored_owner_rows(member_of(stored, "Owners")));
   return text;
 }
 

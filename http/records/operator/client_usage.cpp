@@ -217,6 +217,17 @@ rendered_ptr render_stored_usage(const model::stored_usage& usage,
   write_stored_groups(json, usage.prefixes);
   json.key("Services");
   write_stored_groups(json, usage.services);
+  json.key("Owners");
+  json.begin_array();
+  for (const auto& owner : usage.owners) {
+    json.begin_object();
+    json.field("Kind", owner.kind);
+    json.field("Description", owner.description);
+    json.field("Bytes", owner.bytes);
+    json.field("Removal", owner.removal);
+    json.end_object();
+  }
+  json.end_array();
   json.field("FilteredByACLs", usage.is_filtered);
   json.end_object();
   return json_reply(std::move(body), pretty);

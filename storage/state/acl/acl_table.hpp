@@ -22,6 +22,7 @@ public:
   ptr get_other(std::string_view other) const { return by_other_.get(other); }
   std::size_t size() const { return by_key_.size(); }
   std::uint64_t bytes() const { return by_key_.bytes(); }
+  const owner_table& owners() const { return by_key_.owners(); }
   const radix_tree<ptr>& records() const { return by_key_; }
   const radix_tree<ptr>& by_other() const { return by_other_; }
 
@@ -100,6 +101,10 @@ public:
   std::uint64_t bytes() const {
     return tokens_.bytes() + policies_.bytes() + roles_.bytes() +
            binding_rules_.bytes() + auth_methods_.bytes();
+  }
+  std::vector<const owner_table*> owners() const {
+    return {&tokens_.owners(), &policies_.owners(), &roles_.owners(),
+            &binding_rules_.owners(), &auth_methods_.owners()};
   }
   /// Whether any token has expired.
   bool has_expired(wall_ns now) const;

@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/permitted.hpp"
 #include "storage/state/history/change_records.hpp"
+#include "storage/state/quota/owners.hpp"
 
 #include <algorithm>
 #include <map>
@@ -111,6 +112,7 @@ model::stored_usage find_largest(const state& from,
     return true;
   });
   usage.services = services.largest(query.limit);
+  usage.owners = largest_owners(from, query.limit, query.reader);
   return usage;
 }
 

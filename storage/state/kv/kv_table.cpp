@@ -112,13 +112,20 @@ result<bool> kv_table::carry_out(modify_index at,
   return bad_input("the operation only reads");
 }
 
+void kv_table::count_bytes(std::string_view key, std::uint64_t before,
+                           std::uint64_t after) {
+  if (before == after)
+    return;
+  entry_bytes_ = entry_bytes_ - before + after;
+  owners_.resize(owner_of_key(key), before, after);
+}
+
 void kv_table::put(modify_index at, model::kv_entry&& entry,
                    model::change_set& changes) {
   auto* old = entries_.find(entry.key);
   entry.created = old ? (*old)->created : at;
   entry.modified = at;
-  entry_bytes_ += record_bytes(entry);
-  entry_bytes_ -= old ? record_bytes(**old) : 0;
+  count_bytes(entry.key, old ? record_bytes(**old) : 0, record_bytes(entry));
   if (old && (*old)->session && (*old)->session != entry.session)
     held_.erase(held_key(*(*old)->session, entry.key));
   if (entry.session)
@@ -145,7 +152,7 @@ void kv_table::record_removal(modify_index at, const entry_ptr& entry,
     held_.erase(held_key(*entry->session, key));
   changes.keys.push_back(key);
   changes.entries.push_back({entry, nullptr});
-  entry_bytes_ -= record_bytes(*entry);
+  count_bytes(key, record_bytes(*entry), 0);
   if (tombstones_.put(key, at))
     tombstone_bytes_ += index_bytes(key.size());
   limits_.erase(key);
@@ -250,7 +257,7 @@ status kv_table::restore(model::kv_entry entry) {
     return fail(errc::corrupt, "key \"" + entry.key + "\" occurs twice");
   if (entry.session)
     held_.put(held_key(*entry.session, entry.key), true);
-  entry_bytes_ += record_bytes(entry);
+  count_bytes(entry.key, 0, record_bytes(entry));
   auto key = entry.key;
   entries_.put(key, std::make_shared<const model::kv_entry>(std::move(entry)));
   return {};
@@ -284,7 +291,7 @@ void kv_table::raise_last_changed(modify_index at) {
 
 void kv_table::erase(const std::string& key) {
   auto old = get(key);
-  entry_bytes_ -= old ? record_bytes(*old) : 0;
+  count_bytes(key, old ? record_bytes(*old) : 0, 0);
   if (old && old->session)
     held_.erase(held_key(*old->session, key));
   entries_.erase(key);

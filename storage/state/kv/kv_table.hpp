@@ -50,8 +50,10 @@ public:
   std::size_t size() const { return entries_.size(); }
   /// The estimated memory, for the storage quota.
   std::uint64_t bytes() const {
-    return entry_bytes_ + tombstone_bytes_ + limits_.bytes();
+    return entry_bytes_ + tombstone_bytes_ + limits_.bytes() +
+           owners_.excess_bytes();
   }
+  const owner_table& owners() const { return owners_; }
   std::uint64_t tombstone_bytes() const { return tombstone_bytes_; }
   std::size_t tombstones() const { return tombstones_.size(); }
 
@@ -134,6 +136,9 @@ private:
   void remove_tree(modify_index at, const std::string& prefix,
                    model::change_set& changes);
 
+  void count_bytes(std::string_view key, std::uint64_t before,
+                   std::uint64_t after);
+
   struct last_change {
     modify_index operator()(const entry_ptr& of) const { return of->modified; }
     modify_index operator()(modify_index tombstone) const { return tombstone; }
@@ -143,6 +148,7 @@ private:
   radix_tree<modify_index, stamp_range<last_change>> tombstones_;
   radix_tree<bool> held_; // "session\0key"
   limit_table limits_;
+  owner_table owners_;
   modify_index last_changed_ = 0;
   std::uint64_t entry_bytes_ = 0;
   std::uint64_t tombstone_bytes_ = 0;

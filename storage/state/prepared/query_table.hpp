@@ -23,6 +23,7 @@ public:
                                         model::pattern_compiler compile) const;
   /// The estimated memory, for the storage quota.
   std::uint64_t bytes() const { return by_id_.bytes(); }
+  const owner_table& owners() const { return by_id_.owners(); }
   modify_index changed() const { return changed_; }
   const radix_tree<query_ptr>& records() const { return by_id_; }
 

@@ -4,6 +4,7 @@
 #include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
+#include "storage/state/quota/owners.hpp"
 
 #include <algorithm>
 
@@ -22,8 +23,10 @@ public:
   explicit growth_counter(const state& current) : state_(current) {}
 
   growth total() const {
-    return {total_.bytes,
-            total_.bytes > reserved_write_bytes_max ? ordinary : total_.kind};
+    auto sum = total_;
+    if (sum.bytes > reserved_write_bytes_max)
+      sum.kind = ordinary;
+    return sum;
   }
 
   void operator()(const model::kv_operation& write) {
@@ -41,11 +44,13 @@ public:
       bytes += expiry_bytes(write.key.size());
     // Semaphores update their list of holders with check-and-set.
     auto kind = locks || (old && write.verb == verb::cas) ? upkeep : ordinary;
-    add(bytes, size_of(old), unlocks || (locks && old) ? essential : kind);
+    add(owner_of_key(write.key), bytes, size_of(old),
+        unlocks || (locks && old) ? essential : kind);
   }
   void operator()(const model::keys_restore& restore) {
     for (const auto& entry : restore.there)
-      add(key_bytes(entry.key.size(), entry.value.size(), false),
+      add(owner_of_key(entry.key),
+          key_bytes(entry.key.size(), entry.value.size(), false),
           size_of(state_.shard_for(entry.key).get(entry.key)), ordinary);
   }
   void operator()(const model::transaction& batch) {
@@ -76,13 +81,13 @@ public:
       put_check(step.check.node, step.check);
   }
   void operator()(const model::session_create& write) {
-    add(record_bytes(write.session), 0, upkeep);
+    put(write.session, 0, upkeep);
   }
   // A node has one coordinate without a segment, but any number with one.
   void operator()(const model::coordinate_update& batch) {
     for (const auto& update : batch.updates)
       if (!update.segment.empty())
-        add(record_bytes(update), 0, upkeep);
+        put(update, 0, upkeep);
   }
   void operator()(const model::query_put& write) {
     replace(write.query, state_.queries.get(write.query.id));
@@ -102,16 +107,18 @@ public:
                  link_bytes * (write.policies.size() + write.roles.size());
     if (write.how == kind::clone)
       bytes += size_of(acl.token(write.source));
-    add(bytes, size_of(old), write.how == kind::bootstrap ? essential : upkeep);
+    add(old ? owner_of_record(*old) : owner_of_new_token(write), bytes,
+        size_of(old), write.how == kind::bootstrap ? essential : upkeep);
   }
   // An update may revoke a permission.
   void operator()(const model::acl_policy_put& write) {
     auto old = state_.acl.policy(write.policy.id);
-    add(record_bytes(write.policy), size_of(old), old ? essential : ordinary);
+    put(write.policy, size_of(old), old ? essential : ordinary);
   }
   void operator()(const model::acl_role_put& write) {
     auto old = state_.acl.role(write.role.id);
-    add(record_bytes(write.role) + link_bytes * write.policies.size(),
+    add(owner_of_record(write.role),
+        record_bytes(write.role) + link_bytes * write.policies.size(),
         size_of(old), old ? essential : ordinary);
   }
   void operator()(const model::acl_binding_rule_put& write) {
@@ -133,7 +140,7 @@ public:
   void operator()(const model::intention_put& write) {
     auto old = mesh_of(state_).intention(write.what.id);
     if (denies(write.what))
-      add(record_bytes(write.what), size_of(old), essential);
+      put(write.what, size_of(old), essential);
     else
       replace(write.what, old);
   }
@@ -154,7 +161,9 @@ public:
     // Timestamps vary in length, so an unchanged record can grow a little.
     const auto slack = allowing_before / 16;
     auto kind = before > 0 ? upkeep : ordinary;
-    add(after, before,
+    model::intention sample;
+    sample.destination = write.destination;
+    add(owner_of_record(sample), after, before,
         allowing_after <= allowing_before + slack &&
                 after - allowing_after > before - allowing_before
             ? essential
@@ -183,15 +192,47 @@ private:
     return record ? record_bytes(*record) : 0;
   }
 
-  void add(std::uint64_t after, std::uint64_t before, growth_kind kind) {
+  // Completes the token as applying the command will.
+  record_owner owner_of_new_token(const model::acl_token_put& write) const {
+    const auto& acl = state_.acl;
+    auto token = write.token;
+    if (write.how == model::acl_token_put::kind::clone &&
+        token.description.empty())
+      if (auto source = acl.token(write.source))
+        token.description = source->description;
+    for (const auto& link : write.roles)
+      if (auto role =
+              link.id.empty() ? acl.role_named(link.name) : acl.role(link.id))
+        token.roles.push_back(role->id);
+    for (const auto& link : write.policies)
+      if (auto policy = acl.linkable_policy(link))
+        token.grants.policies.push_back(policy->id);
+    return owner_of_record(token);
+  }
+
+  void add(const record_owner& owner, std::uint64_t after, std::uint64_t before,
+           growth_kind kind) {
     if (after <= before)
       return;
     total_.bytes += after - before;
     total_.kind = std::min(total_.kind, is_member_ ? essential : kind);
+    total_.adds_records = total_.adds_records || before == 0;
+    // A fleet's nodes are a large group, but new hosts must be able to join.
+    if (is_member_ && owner.kind == record_kind::node)
+      return;
+    if (auto held = attributed_bytes(state_, owner, total_.bytes);
+        held > total_.owner_bytes) {
+      total_.owner_bytes = held;
+      total_.owner = describe_owner(owner);
+    }
+  }
+  template <class Record>
+  void put(const Record& record, std::uint64_t before, growth_kind kind) {
+    add(owner_of_record(record), record_bytes(record), before, kind);
   }
   template <class Record, class Pointer>
   void replace(const Record& record, const Pointer& old) {
-    add(record_bytes(record), size_of(old), old ? upkeep : ordinary);
+    put(record, size_of(old), old ? upkeep : ordinary);
   }
 
   void put_node(const model::node& node) {
@@ -219,12 +260,12 @@ private:
     const bool is_maintenance =
         check.id == model::node_maintenance_id ||
         check.id == model::service_maintenance_prefix + check.service_id;
-    add(record_bytes(check), size_of(old),
-        old || is_maintenance ? upkeep : ordinary);
+    const auto kind = old ? upkeep : ordinary;
+    put(check, size_of(old), is_maintenance ? essential : kind);
   }
 
   const state& state_;
-  growth total_{0, essential};
+  growth total_{.kind = essential, .adds_records = false};
   bool is_member_ = false;
   // The services that the command has written. Checks copy their tags.
   std::map<std::string, catalog_table::service_ptr> services_;

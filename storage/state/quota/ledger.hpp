@@ -2,26 +2,39 @@
 
 // Decides on the leader whether a write fits into the storage quota. A write
 // counts from its proposal, so concurrent writers cannot share the same space.
+//
+// The more an owner holds, the more space it must leave below the hard limit.
+// So the largest owner is rejected first, and the smaller ones still have room.
 
 #include "protocol/base/ids.hpp"
 
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <string>
 
 namespace praetor::storage {
 
-/// Each kind may exceed the quota by an eighth more than the one before it.
+/// The hard limit is an eighth above the quota, or a quarter for `essential`.
 enum class growth_kind : std::uint8_t {
   ordinary,
   upkeep,    // sessions, tokens, and updates of existing records
-  essential, // membership, denials, and locks that change their holder
+  essential, // membership, maintenance, denials, and a lock's new holder
 };
 
 struct growth {
   std::uint64_t bytes = 0;
   growth_kind kind = growth_kind::ordinary;
+  /// The highest `attributed_bytes` of the owners that grow, and that owner.
+  std::uint64_t owner_bytes = 0;
+  std::string owner = {};
+  bool adds_records = true;
 };
+
+/// Up to this size of the data, no owner is rejected.
+constexpr std::uint64_t uncontended_bytes(std::uint64_t quota) {
+  return quota - (quota / 8);
+}
 
 /// The quota of a server that can use `memory` bytes.
 std::uint64_t default_quota(std::uint64_t memory);

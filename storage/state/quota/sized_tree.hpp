@@ -1,5 +1,6 @@
 #pragma once
 
+#include "storage/state/quota/owner_table.hpp"
 #include "storage/state/quota/record_bytes.hpp"
 #include "storage/state/radix_tree.hpp"
 
@@ -11,14 +12,15 @@ template <class Value>
 class sized_tree : public radix_tree<Value> {
 public:
   std::uint64_t bytes() const { return bytes_; }
+  /// Numbers have no owners.
+  const owner_table& owners() const { return owners_; }
 
   bool put(std::string_view key, Value value) {
-    bytes_ =
-        bytes_ - entry_bytes(key, this->find(key)) + entry_bytes(key, &value);
+    count(key, this->find(key), &value);
     return radix_tree<Value>::put(key, std::move(value));
   }
   bool erase(std::string_view key) {
-    bytes_ -= entry_bytes(key, this->find(key));
+    count(key, this->find(key), nullptr);
     return radix_tree<Value>::erase(key);
   }
   void erase_prefix(std::string_view prefix) = delete;
@@ -33,6 +35,20 @@ private:
       return record_bytes(**value);
   }
 
+  void count(std::string_view key, const Value* old, const Value* next) {
+    auto before = entry_bytes(key, old);
+    const auto after = entry_bytes(key, next);
+    bytes_ = bytes_ - before + after;
+    if constexpr (!std::is_integral_v<Value>) {
+      const auto former = old ? owner_of_record(**old) : record_owner();
+      const auto owner = next ? owner_of_record(**next) : former;
+      if (owner != former)
+        owners_.resize(former, std::exchange(before, 0), 0);
+      owners_.resize(owner, before, after);
+    }
+  }
+
+  owner_table owners_;
   std::uint64_t bytes_ = 0;
 };
 

@@ -2,6 +2,7 @@
 
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/codec.hpp"
+#include "storage/state/quota/owners.hpp"
 
 #include <doctest/doctest.h>
 
@@ -63,6 +64,7 @@ TEST_CASE("the stored size follows writes, snapshots and deletions") {
     run(current, command);
   }
   CHECK(state_memory(current) == 0);
+  CHECK(largest_owners(current, 1).empty());
 }
 
 TEST_CASE("a health change needs no space once its output is truncated") {
@@ -107,11 +109,18 @@ TEST_CASE("writes count against the quota until they are applied") {
   ledger.settle({4}, 100);
   CHECK_FALSE(ledger.admits({1}));
   CHECK_FALSE(ledger.rough_growth(1));
-  CHECK(ledger.admits({100, growth_kind::upkeep}));
-  CHECK_FALSE(ledger.admits({101, growth_kind::upkeep}));
-  CHECK(ledger.admits({200, growth_kind::essential}));
   ledger.settle({5}, 100);
   CHECK(ledger.admits({700}));
+}
+
+TEST_CASE("even the smallest owner stops at the hard limit") {
+  quota_ledger ledger;
+  ledger.set_quota(800);
+  ledger.settle({1}, 800);
+  CHECK(ledger.admits({100}));
+  CHECK_FALSE(ledger.admits({101, growth_kind::upkeep}));
+  CHECK(ledger.admits({200, growth_kind::essential}));
+  CHECK_FALSE(ledger.admits({201, growth_kind::essential}));
 }
 
 TEST_CASE("data above a new quota gets the reserves once") {
