@@ -31,12 +31,17 @@ std::string own_cgroup(const std::string& controller) {
 
 // The lowest number in this file of our group and those above it; 0 if none has
 // a limit. In a container the path may be the host's, with only the root there.
+// With `field`, the number follows that word.
 std::int64_t lowest_cgroup_limit(const std::string& controller,
-                                 const std::string& file) {
+                                 const std::string& file,
+                                 const std::string& root = cgroup_root,
+                                 const std::string& field = {}) {
   std::int64_t lowest = 0;
   for (auto group = own_cgroup(controller);; group.resize(group.rfind('/'))) {
-    auto path = "/sys/fs/cgroup/" + controller;
+    auto path = root + controller;
     std::ifstream in(path.append(group).append("/").append(file));
+    for (std::string word; word != field && in;)
+      in >> word;
     // "max" and -1 mean no limit, too.
     if (std::int64_t limit = 0;
         in >> limit && limit > 0 && limit < cgroup_unlimited_min)
@@ -61,11 +66,19 @@ bool has_cpu_quota() {
          lowest_cgroup_limit("cpu", "cpu.cfs_quota_us") > 0;
 }
 
-std::uint64_t container_memory_max() {
-  auto limit = lowest_cgroup_limit("", "memory.max");
-  if (limit == 0)
-    limit = lowest_cgroup_limit("memory", "memory.limit_in_bytes");
-  return static_cast<std::uint64_t>(limit);
+// Above memory.high, the kernel stalls the process. Under version 1, a
+// container sees the limits of its parents only in memory.stat.
+std::uint64_t container_memory_max(const std::string& root) {
+  std::int64_t lowest = 0;
+  for (auto limit :
+       {lowest_cgroup_limit("", "memory.max", root),
+        lowest_cgroup_limit("", "memory.high", root),
+        lowest_cgroup_limit("memory", "memory.limit_in_bytes", root),
+        lowest_cgroup_limit("memory", "memory.stat", root,
+                            "hierarchical_memory_limit")})
+    if (limit > 0 && (lowest == 0 || limit < lowest))
+      lowest = limit;
+  return static_cast<std::uint64_t>(lowest);
 }
 
 std::uint64_t usable_memory() {
