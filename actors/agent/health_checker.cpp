@@ -125,9 +125,10 @@ void begin_probe(health_checker_ptr self) {
         send(at::report::value, std::move(found.status),
              std::move(found.output));
       });
-  state.probe.observe({charge, [client = state.client](span time) {
-                         io::bill_time(client, time);
-                       }});
+  state.probe.observe(
+      {charge,
+       [client = state.client](span time) { io::bill_time(client, time); },
+       state.client});
 }
 
 void on_result(health_checker_ptr self, const std::string& status,

@@ -3,6 +3,8 @@
 #include "actors/base/thread_time.hpp"
 #include "protocol/base/assert.hpp"
 
+#include <map>
+#include <optional>
 #include <utility>
 
 namespace praetor::io {
@@ -14,6 +16,17 @@ constexpr std::size_t inline_match_steps_max = 128 << 10;
 } // namespace
 
 struct body_matcher::job {
+  // The matches of one client that wait behind its match in the pool. Without
+  // ACLs all checks have one client, so cheap matches overtake costly ones: the
+  // order is that in which they would end if they shared a thread equally.
+  struct backlog {
+    using queue = std::multimap<std::uint64_t, job*>;
+    queue waiting; // by the value of `steps_each` at that end
+    std::uint64_t steps_each = 0;
+  };
+  static thread_local std::map<std::pair<uv_loop_t*, client_id>, backlog>
+      backlogs;
+
   // The pool's thread owns these four while the job is queued.
   model::text_pattern_ptr pattern;
   std::string body;
@@ -23,6 +36,27 @@ struct body_matcher::job {
   uv_work_t work{};
   callback done;
   std::shared_ptr<job> while_queued; // points to this job
+  std::pair<uv_loop_t*, client_id> owner;
+  std::optional<backlog::queue::iterator> place; // while it is in the backlog
+
+  std::uint64_t steps() const { return pattern->cost() * body.size(); }
+
+  void submit() {
+    place.reset();
+    // This fails only without a function to run.
+    uv_queue_work(owner.first, &work, run_on_pool, leave_pool);
+  }
+
+  static void leave_pool(uv_work_t* request, int) {
+    const auto& self = *static_cast<job*>(request->data);
+    auto& [waiting, steps_each] = backlogs.at(self.owner);
+    steps_each += self.steps() / (waiting.size() + 1);
+    if (waiting.empty())
+      backlogs.erase(self.owner);
+    else
+      waiting.extract(waiting.begin()).mapped()->submit();
+    report(request);
+  }
 
   static void run(uv_work_t* request) {
     auto& self = *static_cast<job*>(request->data);
@@ -36,12 +70,14 @@ struct body_matcher::job {
         actors::thread_cpu_time() - began;
   }
 
-  static void report(uv_work_t* request, int) {
+  static void report(uv_work_t* request) {
     auto self = std::move(static_cast<job*>(request->data)->while_queued);
     if (auto notify = std::exchange(self->done, {}))
       notify(self->verdict);
   }
 };
+
+thread_local decltype(body_matcher::job::backlogs) body_matcher::job::backlogs;
 
 body_matcher::body_matcher(model::text_pattern_ptr pattern)
     : job_(std::make_shared<job>()),
@@ -52,8 +88,12 @@ body_matcher::body_matcher(model::text_pattern_ptr pattern)
 
 body_matcher::~body_matcher() {
   job_->done = {};
-  if (job_->while_queued)
+  if (const auto& place = job_->place) {
+    job::backlogs[job_->owner].waiting.erase(*place);
+    job_->while_queued.reset();
+  } else if (job_->while_queued) {
     uv_cancel(reinterpret_cast<uv_req_t*>(&job_->work));
+  }
 }
 
 std::size_t body_matcher::append(std::string_view bytes) {
@@ -78,16 +118,23 @@ void body_matcher::clear() {
   job_->verdict = {};
 }
 
-void body_matcher::match(uv_loop_t* loop, callback done) {
+void body_matcher::match(uv_loop_t* loop, client_id client, callback done) {
   PRAETOR_ASSERT(!is_matching_);
   is_matching_ = true;
   job_->done = std::move(done);
   job_->while_queued = job_;
-  if (job_->pattern->cost() * job_->body.size() > inline_match_steps_max &&
-      uv_queue_work(loop, &job_->work, job::run_on_pool, job::report) == 0)
+  if (job_->steps() <= inline_match_steps_max) {
+    job::run(&job_->work);
+    job::report(&job_->work);
     return;
-  job::run(&job_->work);
-  job::report(&job_->work, 0);
+  }
+  job_->owner = {loop, client};
+  auto [own, is_first] = job::backlogs.try_emplace(job_->owner);
+  auto& [waiting, steps_each] = own->second;
+  if (is_first)
+    job_->submit();
+  else
+    job_->place = waiting.emplace(steps_each + job_->steps(), job_.get());
 }
 
 } // namespace praetor::io

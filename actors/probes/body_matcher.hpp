@@ -2,6 +2,7 @@
 
 // Collects the start of a response body and matches ExpectBody against it.
 
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/health/expectations.hpp"
 
 #include <uv.h>
@@ -27,8 +28,9 @@ public:
   void clear();
 
   /// Calls `done` at once if the match is cheap. Otherwise libuv's thread pool
-  /// runs it, so that it cannot delay the loop's clients. Call it only once.
-  void match(uv_loop_t* loop, callback done);
+  /// runs it, so that it cannot delay the loop's clients. The pool has only one
+  /// match of each client at a time, so clients take turns. Call it only once.
+  void match(uv_loop_t* loop, client_id client, callback done);
   bool is_matching() const { return is_matching_; }
   /// The CPU time that a completed match has taken on the pool.
   span pool_time() const;

@@ -356,7 +356,7 @@ private:
                               status_line_, body_.last())));
     };
     if (matcher_ && body_error_.empty())
-      return matcher_->match(loop(), conclude);
+      return matcher_->match(loop(), observer.client, conclude);
     conclude({.read_error = body_error_});
   }
 

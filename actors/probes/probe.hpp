@@ -7,6 +7,7 @@
 
 #include "actors/runtime/timer_units.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/health/check.hpp"
 
@@ -32,6 +33,7 @@ struct probe_observer {
     return true;
   };
   std::function<void(span)> on_work = [](span) {};
+  client_id client{}; // takes turns with others for work outside the loop
 };
 
 class probe_run : public std::enable_shared_from_this<probe_run> {

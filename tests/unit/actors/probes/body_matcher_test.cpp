@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include <map>
+
 namespace praetor::io {
 
 TEST_CASE("a large body is matched off the loop, and can be cancelled") {
@@ -15,7 +17,7 @@ TEST_CASE("a large body is matched off the loop, and can be cancelled") {
         std::make_unique<body_matcher>(*http::compile_body_pattern("ready"));
     matcher->append(std::string(padding, ' ') + "rea");
     matcher->append("dy");
-    matcher->match(&loop,
+    matcher->match(&loop, {},
                    [&](const auto& body) { matches += body.matches ? 1 : 0; });
     return matcher;
   };
@@ -26,6 +28,26 @@ TEST_CASE("a large body is matched off the loop, and can be cancelled") {
   CHECK(matches == 1);
   uv_run(&loop, UV_RUN_DEFAULT);
   CHECK(matches == 2);
+  CHECK(uv_loop_close(&loop) == 0);
+}
+
+TEST_CASE("a cheap match overtakes the costly ones of its client") {
+  uv_loop_t loop;
+  REQUIRE(uv_loop_init(&loop) == 0);
+  std::map<char, body_matcher> matchers;
+  std::string order;
+  for (const char name : std::string_view("abcdefx")) {
+    auto& matcher =
+        matchers.try_emplace(name, *http::compile_body_pattern("ready"))
+            .first->second;
+    matcher.append(std::string(name == 'x' ? 30'000 : 900'000, ' '));
+    matcher.match(&loop, {}, [&, name](const auto&) { order += name; });
+  }
+  matchers.erase('c');
+  // The rest of the pool is free for other clients.
+  CHECK(loop.active_reqs.count == 1);
+  uv_run(&loop, UV_RUN_DEFAULT);
+  CHECK(order == "axbdef");
   CHECK(uv_loop_close(&loop) == 0);
 }
 
