@@ -66,7 +66,7 @@ owner_search(std::shared_ptr<const shared_state> node) {
 
 // There can be as many owners as records, so a worker finds the largest.
 void warn_of_quota(raft_peer_ptr self) {
-  constexpr int pause_factor = 20; // bounds the share of time that this takes
+  static constexpr int pause_factor = 20; // bounds its share of the time
   auto& state = self->state;
   const auto began = state.time->now();
   if (began < state.owner_search_due)
