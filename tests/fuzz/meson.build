@@ -47,7 +47,7 @@ foreach program : ['replay', 'replay_actors']
     test(name + '_replay', replay,
       args: [name, meson.current_source_dir() / 'corpus' / name, mutations],
       env: needs_actors ? actors_environment : lower_environment,
-      suite: ['fuzz', 'extended'], timeout: 900)
+      suite: 'fuzz', timeout: 900)
     if get_option('fuzzers')
       executable(name + '_fuzz', name + '_fuzz.cpp',
         include_directories: root_include,
