@@ -7,7 +7,7 @@ from node import Skipped, kill_all, until
 
 
 @contextlib.contextmanager
-def mounted(folder, *what):
+def mounted(folder, *what, unmount=("umount",)):
     """Mounts `what` at the folder. All agents are killed before it goes."""
     folder.mkdir(exist_ok=True)
     code, said = do("mount", *what, folder)
@@ -18,11 +18,13 @@ def mounted(folder, *what):
     finally:
         kill_all()
         # The kernel releases the file behind a loop device asynchronously.
-        until(f"{folder} is unmounted", lambda: do("umount", folder)[0] == 0)
+        until(f"{folder} is unmounted", lambda: do(*unmount, folder)[0] == 0)
 
 
 def small_disk(folder, size):
-    return mounted(folder, "-t", "tmpfs", "-o", f"size={size}", "none")
+    # Another test's mount namespace may keep a loop device on it for minutes.
+    return mounted(folder, "-t", "tmpfs", "-o", f"size={size}", "none",
+                   unmount=("umount", "--lazy"))
 
 
 def use_up(disk):
