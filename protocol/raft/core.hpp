@@ -205,14 +205,19 @@ private:
     friend bool operator==(const waiting_read&, const waiting_read&) = default;
   };
 
-  /// A period in which this leader's disk completes no write, although the
-  /// followers have committed entries without it.
+  /// A period in which the followers commit every entry long before this
+  /// leader's disk has saved it.
   struct disk_stall {
     log_index saved;
     instant since{};
-    /// The no-op that tests whether the followers' disks still work.
-    std::optional<log_index> probe;
-    std::optional<instant> probe_committed_at;
+    /// When the followers overtook the write in progress.
+    std::optional<instant> behind_since = {};
+    span last_lag{}; // of the previous write
+    /// The no-op that measures the followers' disks.
+    std::optional<log_index> probe = {};
+    instant probed_at{};
+    std::optional<instant> probe_committed_at = {};
+
     friend bool operator==(const disk_stall&, const disk_stall&) = default;
   };
 
@@ -308,6 +313,7 @@ private:
   // leadership.cpp
   void tick_leader(instant now);
   void fall_quiet_if_deaf(instant now);
+  void track_disk_stall(instant now);
   void transfer_if_disk_stalls(instant now);
   instant quorum_heard(instant by_self, instant by_nobody) const;
   void note_contact(progress& of, const echo& returned);

@@ -1,6 +1,6 @@
 // A leader's timers: it sends heartbeats, falls quiet and later steps down when
 // no quorum answers (thesis, section 6.2), and transfers leadership on request
-// or when its disk hangs (section 3.10).
+// or when its disk is much slower than the others (section 3.10).
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/errors.hpp"
@@ -47,27 +47,46 @@ void core::fall_quiet_if_deaf(instant now) {
   lead_.is_quiet = std::min(lead_.unheard, lead_.silence) >= silence_max();
 }
 
-// A leader applies only what it has saved, so its hung disk stops all writes
-// while its heartbeats prevent an election.
-void core::transfer_if_disk_stalls(instant now) {
+void core::track_disk_stall(instant now) {
   auto& stall = lead_.stall;
-  if (commit_ <= saved_) {
-    stall.reset();
-    return;
+  if (stall && std::exchange(stall->saved, saved_) != saved_) {
+    stall->last_lag =
+        now - std::exchange(stall->behind_since, std::nullopt).value_or(now);
+    if (stall->last_lag < disk_lag_min)
+      stall.reset();
+    // Only the next write shows whether the disk has recovered.
+    else if (saved_ == log_.last_index() && !is_transferring())
+      append(entry_kind::noop, nullptr);
   }
-  if (!stall || stall->saved != saved_)
-    stall = disk_stall{saved_, now, std::nullopt, std::nullopt};
-  PRAETOR_ASSERT(stall->since <= now);
-  if (now - stall->since < disk_stall_max || is_transferring())
+  if (commit_ <= saved_)
+    return;
+  if (!stall)
+    stall = disk_stall{saved_, now};
+  stall->behind_since = stall->behind_since.value_or(now);
+}
+
+// A leader applies only what it has saved, so its disk delays all writes while
+// its heartbeats prevent an election.
+void core::transfer_if_disk_stalls(instant now) {
+  track_disk_stall(now);
+  auto& stall = lead_.stall;
+  if (!stall || now - stall->since < disk_stall_max || is_transferring())
     return;
   // The other disks may have stalled since, and then an election cannot help.
-  if (!stall->probe)
+  if (!stall->probe || *stall->probe <= saved_ ||
+      now - stall->probe_committed_at.value_or(now) >= disk_stall_max) {
     stall->probe = append(entry_kind::noop, nullptr);
+    stall->probed_at = now;
+    stall->probe_committed_at.reset();
+  }
   if (commit_ < *stall->probe)
     return;
-  if (!stall->probe_committed_at)
-    stall->probe_committed_at = now;
-  if (now - *stall->probe_committed_at >= disk_resume_skew)
+  const auto committed_at = stall->probe_committed_at.value_or(now);
+  stall->probe_committed_at = committed_at;
+  const auto lag =
+      std::max(stall->last_lag, now - stall->behind_since.value_or(now));
+  if (now - committed_at >= disk_resume_skew &&
+      committed_at - stall->probed_at <= lag / disk_lag_divisor)
     (void)transfer_leadership({});
 }
 

@@ -34,9 +34,14 @@ inline constexpr std::uint64_t catch_up_bytes_factor = 8;
 /// memory.
 inline constexpr std::size_t loaded_in_flight_max = 4;
 
-/// A leader whose disk completes no write for this long, while the other disks
-/// work, transfers leadership. Fsyncs of up to 1.5 s cause no election.
+/// A leader whose disk completes no write in time for this long, while the
+/// other disks do, transfers leadership. A single stall of 1.5 s causes no
+/// election.
 inline constexpr span disk_stall_max = std::chrono::milliseconds(1600);
+/// A write is late if the followers have committed it this much earlier,
+inline constexpr span disk_lag_min = std::chrono::milliseconds(200);
+/// and their disks are clearly better if they need this fraction of that lead.
+inline constexpr int disk_lag_divisor = 6;
 /// Shared storage stalls and resumes on all servers at about the same time. A
 /// leader's disk may resume this much later than the others.
 inline constexpr span disk_resume_skew = std::chrono::milliseconds(100);

@@ -1,4 +1,4 @@
-// A leader whose disk hangs transfers leadership, but only if that helps.
+// A leader with a bad disk transfers leadership, but only if that helps.
 
 #include "tests/unit/protocol/raft/lab.hpp"
 
@@ -37,6 +37,15 @@ struct stalled_leader {
       note_transfer();
     }
   }
+
+  /// Saves the entries that were there when the sync began.
+  void sync(span duration, bool follower_disks_work) {
+    run_for(20ms, follower_disks_work);
+    const auto batch_end = server.core.last_index();
+    run_for(duration - 20ms, follower_disks_work);
+    server.step(
+        [&](raft::core& core) { core.saved(batch_end, core.current_term()); });
+  }
 };
 
 TEST_CASE_FIXTURE(stalled_leader, "a leader whose disk hangs transfers") {
@@ -46,13 +55,29 @@ TEST_CASE_FIXTURE(stalled_leader, "a leader whose disk hangs transfers") {
   CHECK(has_transferred);
 }
 
-TEST_CASE_FIXTURE(stalled_leader, "a leader with fsyncs of 1.5 s stays") {
+TEST_CASE_FIXTURE(stalled_leader,
+                  "a leader with single stalls of 1.5 s stays") {
   for (int i = 0; i < 4; ++i) {
-    run_for(1500ms, true);
-    auto saved = server.core.last_index();
+    sync(1500ms, true);
+    sync(20ms, true);
     server.propose("next");
-    server.step(
-        [&](raft::core& core) { core.saved(saved, core.current_term()); });
+  }
+  CHECK_FALSE(has_transferred);
+}
+
+TEST_CASE_FIXTURE(stalled_leader,
+                  "a leader whose every sync is slow transfers") {
+  for (int i = 0; i < 7; ++i)
+    sync(300ms, true);
+  CHECK(has_transferred);
+}
+
+TEST_CASE_FIXTURE(stalled_leader, "a leader stays beside disks that are not "
+                                  "much faster") {
+  for (int i = 0; i < 20; ++i) {
+    run_for(400ms, false);
+    followers_saved = server.core.last_index();
+    sync(600ms, false);
   }
   CHECK_FALSE(has_transferred);
 }
