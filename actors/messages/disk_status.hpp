@@ -38,6 +38,10 @@ public:
   /// True while a write to the log hangs.
   bool is_stalled() const { return stalled_.load(std::memory_order_acquire); }
 
+  /// The server is not current, because committed entries wait for the disk.
+  void set_slow(bool is_slow) { slow_.store(is_slow); }
+  bool is_slow() const { return slow_.load(); }
+
   void count_read_failure() { ++read_failures_; }
   std::uint64_t read_failures() const { return read_failures_; }
 
@@ -51,6 +55,7 @@ private:
   std::atomic<bool> nearly_full_{false};
   std::atomic<bool> full_{false};
   std::atomic<bool> stalled_{false};
+  std::atomic<bool> slow_{false};
   std::atomic<bool> snapshot_failing_{false};
   std::atomic<std::uint64_t> read_failures_{0};
 };

@@ -5,7 +5,7 @@
 //
 // Writer: `raft_peer`. On a follower, `leader_client` calls `set_caught_up` and
 // `set_relayed_index`. A client agent has no Raft peer; its `server_client`
-// sets the server addresses.
+// sets the server addresses, and the last contact with a current server.
 
 #include "actors/base/shared_cell.hpp"
 #include "protocol/base/ids.hpp"
@@ -13,8 +13,10 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -36,6 +38,7 @@ struct leadership {
     std::string name; // this and the address are empty until it has connected
     std::string address;
     bool is_in_raft = false;
+    bool is_voter = false;
   };
   /// The Raft configuration, and other servers that have connected over RPC.
   /// Empty on a client agent.
@@ -47,6 +50,9 @@ struct leadership {
 
 /// A server counts as backlogged once a committed entry has waited this long.
 inline constexpr span apply_lag_max = std::chrono::seconds(1);
+/// Waiting clients learn that their server is behind after this time. An
+/// ordinary election is over sooner.
+inline constexpr span replica_grace = std::chrono::seconds(2);
 
 class raft_status {
 public:
@@ -120,14 +126,37 @@ public:
   instant last_contact() const {
     return instant(span(last_contact_.load(std::memory_order_relaxed)));
   }
-  /// When this server's state was last known to be current: at its last contact
-  /// with a leader, or at the end of its own latest lease. After a restart that
-  /// is unknown, and the steady clock may have just started with the host.
+  /// When this server's state was last known to be current. That is no later
+  /// than its last contact with a leader, or the end of its own latest lease.
+  /// After a restart it is unknown, and the steady clock may have just started.
   instant last_current() const {
     if (recovered_index_ > 0 && !had_leader())
       return instant{} - std::chrono::days(30);
     instant lease_end(span(last_lease_end_.load(std::memory_order_relaxed)));
-    return std::max(last_contact(), lease_end);
+    return std::min(std::max(last_contact(), lease_end), complete_at());
+  }
+
+  /// Publishes the result of `raft::freshness`, and the age up to which the
+  /// server counts as current.
+  void set_complete_at(std::optional<instant> time, span lag_max) {
+    complete_at_.store(time.value_or(instant::max()));
+    current_until_.store(time ? *time + lag_max : instant::min());
+  }
+  /// `instant::max()` while it is unknown.
+  instant complete_at() const { return complete_at_.load(); }
+  /// Whether the state has all that a leader had committed a moment ago.
+  bool is_current(instant now) const { return now < current_until_.load(); }
+
+  /// The listener is called on the Raft thread when this server has stopped
+  /// following the log, and now and then while that lasts.
+  void add_lag_listener(std::function<void()> listener) const {
+    const std::scoped_lock lock(listeners_mutex_);
+    lag_listeners_.push_back(std::move(listener));
+  }
+  void notify_of_lag() const {
+    const std::scoped_lock lock(listeners_mutex_);
+    for (const auto& listener : lag_listeners_)
+      listener();
   }
 
   /// How long the oldest committed entry has been waiting to be applied.
@@ -152,6 +181,10 @@ private:
   std::atomic<span::rep> last_lease_end_{0};
   std::atomic<span::rep> last_contact_{0};
   std::atomic<span> apply_lag_{span{}};
+  std::atomic<instant> complete_at_{instant::max()};
+  std::atomic<instant> current_until_{instant::max()};
+  mutable std::mutex listeners_mutex_;
+  mutable std::vector<std::function<void()>> lag_listeners_;
 };
 
 } // namespace praetor::actors

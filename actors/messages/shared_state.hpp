@@ -60,11 +60,18 @@ struct shared_state {
   }
 
   /// True on a follower that cannot keep up with the log, because its disk is
-  /// full or stalled, or because it is leaving. It forwards
-  /// reads to the leader.
+  /// full, stalled or slow, or because it is leaving. It forwards reads to the
+  /// leader.
   bool is_lagging_follower() const {
-    return (disk.is_full() || disk.is_stalled() || shutdown.is_leaving()) &&
+    return (disk.is_full() || disk.is_stalled() || disk.is_slow() ||
+            shutdown.is_leaving()) &&
            raft.current_leadership()->has_remote_leader();
+  }
+
+  /// The condition by which client agents choose their server.
+  bool is_current(instant now) const {
+    return raft.is_current(now) && !is_lagging_follower() &&
+           !shutdown.is_draining();
   }
 };
 

@@ -23,6 +23,7 @@ struct waiting_client {
   std::string node; // the agent that it asked
   std::string address;
   std::string name; // from `?client=`
+  bool is_forwarded = false;
   friend auto operator<=>(const waiting_client&,
                           const waiting_client&) = default;
 };

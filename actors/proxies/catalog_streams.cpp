@@ -57,13 +57,15 @@ constexpr job_kind xds_balance_job{
               "their addresses.",
     .expiry = std::chrono::seconds(10)};
 
-http::xds::server_situation
-situation_of(const shared_state& node, const storage::catalog_table& catalog) {
+http::xds::server_situation situation_of(const shared_state& node,
+                                         const storage::catalog_table& catalog,
+                                         instant now) {
   auto raft = node.raft.current_leadership();
   http::xds::server_situation found{
       .servers = raft->peer_addresses.size(),
       .healthy_servers = 0,
-      .is_isolated = !raft->leader_known || node.is_lagging_follower(),
+      .is_isolated = !raft->leader_known || node.is_lagging_follower() ||
+                     (!node.raft.is_current(now) && !node.raft.is_backlogged()),
       .is_leaving = node.shutdown.is_leaving() || node.shutdown.is_draining()};
   for (const auto& [kind, count] : catalog.usage().mesh_instances)
     found.proxies += kind == "connect-native" ? 0 : count;
@@ -321,7 +323,8 @@ void catalog_streams::work() {
 
 void catalog_streams::update_balance() {
   auto state = services_->readers->newest();
-  auto situation = situation_of(services_->readers->source(), state->catalog);
+  auto situation = situation_of(services_->readers->source(), state->catalog,
+                                services_->time->now());
   if (!parts_->balances_streams)
     situation.healthy_servers = 1; // whose share is unlimited
   balance_.update(situation, services_->time->now());

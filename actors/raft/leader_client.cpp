@@ -135,7 +135,7 @@ void finish_renewal(leader_client_ptr self, const renew_ptr& job,
 void send_renewal(leader_client_ptr self, const renew_ptr& job) {
   auto& state = self->state;
   auto whom =
-      leader(state, state.sessions, &leader_client_state::neighbour::sessions);
+      leader(state, state.sessions, &leader_client_state::neighbour::renewals);
   if (!whom)
     return hold_renewal(self, job);
   auto serial = track_request(state, [=] { send_renewal(self, job); });
@@ -224,7 +224,8 @@ void send_reads(leader_client_ptr self, read_mode proof) {
   if (queue.asked || queue.next.empty())
     return;
   auto asking = std::exchange(queue.next, {});
-  auto whom = leader(state, state.raft, &leader_client_state::neighbour::raft);
+  auto whom =
+      leader(state, state.raft, &leader_client_state::neighbour::read_indexes);
   if (!whom)
     return ask_again(self, proof, std::move(asking));
   auto batch = std::make_shared<std::vector<leader_client_state::reader>>(
@@ -364,6 +365,11 @@ void on_server_list(leader_client_ptr self, const server_list& known) {
         state.carrier->reach(one.address, raft_name, io::priority::bulk));
     there.sessions = caf::actor_cast<session_expirer_actor>(
         state.carrier->reach(one.address, sessions_name, io::priority::bulk));
+    there.read_indexes = caf::actor_cast<raft_peer_actor>(
+        state.carrier->reach(one.address, raft_name, io::priority::control));
+    there.renewals =
+        caf::actor_cast<session_expirer_actor>(state.carrier->reach(
+            one.address, sessions_name, io::priority::control));
     there.rpc_server = nullptr;
   }
 }

@@ -34,7 +34,13 @@ inline constexpr span leader_retry = std::chrono::milliseconds(25);
 /// is this old. A server that was only slow has until then to respond, and the
 /// caller has time to repeat the write within a second.
 inline constexpr span lost_write_wait = std::chrono::milliseconds(600);
+/// The same at a leader that has handed over, counted while this server is
+/// current.
+inline constexpr span transferred_write_wait = std::chrono::seconds(2);
 
+/// A question whose server was lost while it had it, perhaps for as long as a
+/// blocking query waits, is asked anew so often. Each CA rotation counts too.
+inline constexpr int lost_questions_max = 8;
 /// Requests that may wait for a leader at once: as many as a node has clients
 /// at most. Further ones are refused immediately.
 inline constexpr std::size_t leader_waiters_max = 65'536;
@@ -64,6 +70,9 @@ struct leader_client_state : leader_client_parts {
     raft_peer_actor raft;
     session_expirer_actor sessions;
     rpc_server_actor rpc_server;
+    /// On the control lane, where no forwarded writes queue up.
+    raft_peer_actor read_indexes;
+    session_expirer_actor renewals;
   };
   struct waiting {
     instant until;
@@ -96,6 +105,7 @@ struct leader_client_state : leader_client_parts {
   std::map<node_id, neighbour> neighbours;
   std::map<std::uint64_t, sent_request> unanswered; // by a serial number
   std::uint64_t requests_sent = 0;
+  instant behind_at{}; // when this server was last found not to be current
   std::vector<leadership_listener_actor> listeners;
   bool leader_is_known = false;
   std::deque<waiting> held;

@@ -59,19 +59,26 @@ bool settle_request(leader_client_state& state, std::uint64_t serial) {
 
 // A leader that is cut off or paused does not respond, and its connection
 // times out only seconds after the election. One that has transferred
-// leadership is alive, and will report the outcome.
+// leadership is alive, and reports the outcome once it has applied the write,
+// unless its network or its disk was the reason for the transfer.
 void abandon_lost_requests(leader_client_ptr self) {
   auto& state = self->state;
   auto current = state.readers->raft.current_leadership();
   if (!current->leader_known)
     return;
+  const auto now = state.time->now();
+  if (!state.readers->raft.is_current(now))
+    state.behind_at = now;
   std::vector<std::function<void()>> lost;
   std::erase_if(state.unanswered, [&](auto& entry) {
     auto& sent = entry.second;
-    if (sent.leader == current->leader ||
-        sent.in_term + 1 == current->transfer_term)
+    if (sent.leader == current->leader)
       return false;
-    if (state.time->now() < sent.sent_at + lost_write_wait) {
+    const auto deadline =
+        sent.in_term + 1 == current->transfer_term
+            ? std::max(sent.sent_at, state.behind_at) + transferred_write_wait
+            : sent.sent_at + lost_write_wait;
+    if (now < deadline) {
       tick_soon(self);
       return false;
     }
@@ -94,6 +101,7 @@ struct forwarded_question {
   /// The leader responds in place of this server, which is lagging.
   bool is_relayed = false;
   bool sender_takes_state_index = false;
+  int losses = 0; // of leaders that had it
 };
 
 // Once a client has seen the leader's state, this server must not serve its own
@@ -157,6 +165,9 @@ void send_on(leader_client_ptr self, Atom kind,
     // Whoever has it still would take the next try for a double.
     if constexpr (std::is_same_v<Question, remote_request>)
       unwatch(self, job->what.ticket);
+    // A blocking query has spent its time with a leader.
+    if (was_sent && job->losses++ < lost_questions_max)
+      job->until = wait_end(self->state);
     if (job->changes_nothing || !was_sent)
       return wait();
     refuse(job->promise,

@@ -62,6 +62,8 @@ void announce(raft_peer_ptr self) {
     for (const auto* ids : {&config->voters, &config->nonvoters})
       for (const auto& id : *ids)
         now.servers[id].is_in_raft = true;
+  for (const auto& id : state.core->members().voters)
+    now.servers[id].is_voter = true;
   state.readers->update_leadership(std::move(now));
   for (auto& one : state.listeners)
     self->send(one, at::lead::value, state.leads);
@@ -271,8 +273,7 @@ void on_message(raft_peer_ptr self, Message& message) {
   auto& state = self->state;
   auto now = state.time->now();
   if constexpr (std::is_same_v<Message, raft::append_entries>)
-    if (message.in_term == state.core->current_term())
-      state.readers->raft.set_last_contact(now);
+    note_append(state, message, now);
   if constexpr (std::is_same_v<Message, raft::request_vote>)
     if (message.transfer)
       state.transfer_term = message.in_term;
@@ -331,6 +332,8 @@ void flush_soon(raft_peer_ptr self) {
 void on_applied(raft_peer_ptr self, const applied& done, term reached,
                 bool changed_members) {
   after_apply(self, done);
+  if (!self->state.readers->raft.is_current(self->state.time->now()))
+    publish_freshness(self->state);
   answer_proposers(self, done);
   bool led = self->state.leads;
   on_caught_up(self, reached);
@@ -380,20 +383,6 @@ void save_again(raft_peer_ptr self) {
     return;
   state.refused_due = state.time->now() + disk_full_retry;
   request_save(self, *state.refused_save, state.saving_anew);
-}
-
-void check_disk_stall(raft_peer_ptr self) {
-  auto& state = self->state;
-  if (!state.saving || state.refused_save ||
-      state.time->now() - state.save_began < raft::disk_stall_max)
-    return;
-  if (!std::exchange(state.is_disk_stalled, true)) {
-    log::warn("agent.raft: a write to the Raft log is stalled; check the disk "
-              "of the data directory");
-    state.readers->disk.set_stalled(true);
-  }
-  if (!state.core->is_leader())
-    fail_proposers(self, "leadership lost while committing log");
 }
 
 void stop_on(raft_peer_ptr self, const char* who, const caf::error& why) {

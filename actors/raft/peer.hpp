@@ -8,6 +8,7 @@
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
 #include "protocol/raft/apply_queue.hpp"
+#include "protocol/raft/freshness.hpp"
 #include "protocol/raft/server_health.hpp"
 
 #include <deque>
@@ -58,6 +59,9 @@ inline constexpr span disk_interval = std::chrono::seconds(5);
 /// How long the writes of a former leader wait for the next one to commit or
 /// overwrite them.
 inline constexpr span undecided_wait = std::chrono::seconds(2);
+/// A leader's writes fail with an unknown outcome once it has completed none
+/// for this long.
+inline constexpr span write_stall_max = std::chrono::seconds(10);
 /// Writes that may wait for a transfer of leadership; more are rejected.
 inline constexpr std::size_t deferred_proposals_max = 65'536;
 
@@ -150,6 +154,9 @@ struct raft_peer_state : raft_peer_parts {
   std::map<log_index, proposer> proposers;
   /// Set while `proposers` may hold writes of an earlier term.
   std::optional<instant> undecided_until;
+  /// When writes last made progress or none waited, and the index then.
+  instant writes_moved_at{};
+  log_index writes_moved_to;
   /// Writes that have arrived during a transfer of leadership.
   std::vector<std::pair<proposal, outcome_promise>> deferred;
   std::map<std::uint64_t, caf::typed_response_promise<read_index_reply>>
@@ -179,6 +186,8 @@ struct raft_peer_state : raft_peer_parts {
   raft::apply_queue to_apply;
   log_index recorded_commit; // as last sent to the log writer
   instant commit_record_due{};
+  raft::freshness recency;
+  instant lag_notice_due{};
 
   // -- who leads
   /// The term that was won while the state still lacks an entry of it; until
@@ -248,8 +257,6 @@ void stop_on(raft_peer_ptr self, const char* who, const caf::error& why);
 void save_soon(raft_peer_ptr self, save_request what);
 /// Repeats the request that a full disk has refused, if it is time.
 void save_again(raft_peer_ptr self);
-/// Reports a save that hangs, and fails the writes that would wait for it.
-void check_disk_stall(raft_peer_ptr self);
 /// Hands a message to whom it is for, if we know where that is.
 void deliver(raft_peer_ptr self, raft::message&& message);
 /// Entries up to this term are applied.
@@ -271,8 +278,18 @@ void reject_overwritten(raft_peer_ptr self,
 /// This server has stopped leading, perhaps with writes in its log.
 void await_next_leader(raft_peer_ptr self);
 void expire_undecided(raft_peer_ptr self);
+void expire_stuck_writes(raft_peer_ptr self);
 /// Fails all writes, as this server cannot learn their outcome.
 void fail_proposers(raft_peer_ptr self, const char* why);
+
+// -- peer_progress.cpp
+
+void note_append(raft_peer_state& state, const raft::append_entries& append,
+                 instant now);
+void publish_freshness(raft_peer_state& state);
+void watch_progress(raft_peer_ptr self);
+/// Reports a save that hangs, and fails the writes that would wait for it.
+void check_disk_stall(raft_peer_ptr self);
 
 // -- peer_quota.cpp
 

@@ -7,6 +7,7 @@
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/admit.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
@@ -51,7 +52,7 @@ bool is_undecided(const raft_peer_state& state, log_index index) {
 void append(raft_peer_ptr self, const proposal& given,
             outcome_promise promise) {
   auto& state = self->state;
-  if (state.refused_save)
+  if (state.refused_save && state.core->is_leader())
     return refuse(promise, fail(errc::unavailable,
                                 "the disk of the Raft log is full: writes are "
                                 "rejected until space is freed"));
@@ -212,6 +213,25 @@ void expire_undecided(raft_peer_ptr self) {
                     [&](log_index index, term in_term) {
                       return in_term != current && is_undecided(state, index);
                     });
+}
+
+// Heartbeats go on while a majority of the disks hang or are full.
+void expire_stuck_writes(raft_peer_ptr self) {
+  auto& state = self->state;
+  const auto now = state.time->now();
+  const auto applied = state.core->applied_index();
+  if (std::exchange(state.writes_moved_to, applied) != applied ||
+      state.proposers.upper_bound(applied) == state.proposers.end())
+    state.writes_moved_at = now;
+  if (now - state.writes_moved_at < write_stall_max)
+    return;
+  fail_proposers_if(
+      state,
+      fail(errc::in_doubt, "timed out committing log: the servers have saved "
+                           "no write for " +
+                               format_duration(write_stall_max) +
+                               "; this one may still be applied"),
+      [&](log_index index, term) { return is_undecided(state, index); });
 }
 
 void fail_proposers(raft_peer_ptr self, const char* why) {

@@ -49,8 +49,8 @@ void tick(raft_peer_ptr self) {
   expire_undecided(self);
   save_again(self);
   record_commit(self);
-  check_disk_stall(self);
   watch_backlog(self);
+  watch_progress(self);
   watch_restore(self);
   snapshot_if_due(self);
   observe_health(self);

@@ -116,6 +116,7 @@ server spawn_server(server_parts parts) {
   PRAETOR_ASSERT(parts.system && parts.time && parts.recovered.core);
   auto& system = *parts.system;
   auto self = parts.recovered.core->chosen().self;
+  auto election_timeout = parts.recovered.core->chosen().election_timeout;
   auto last = parts.recovered.core->last_index();
   server made;
   made.readers = std::make_shared<shared_state>();
@@ -137,7 +138,7 @@ server spawn_server(server_parts parts) {
       system, leader_loop ? leader_loop : parts.where, session_expirer,
       made.raft, made.readers, leader_loop ? leader_loop : parts.time,
       parts.time_of_day, parts.ttl_clock_path, last);
-  spawn_cluster_client(parts, made, std::move(self));
+  spawn_cluster_client(parts, made, self);
   spawn_coordinates(parts, made);
   using caf::actor_cast;
   using caf::anon_send;
@@ -154,6 +155,12 @@ server spawn_server(server_parts parts) {
   if (parts.carrier) {
     parts.carrier->offer(raft_name, actor_cast<caf::actor>(made.raft));
     parts.carrier->offer(sessions_name, actor_cast<caf::actor>(made.sessions));
+    made.link_tester =
+        spawn_link_tester(system, parts.where,
+                          {self, election_timeout, made.raft, made.readers,
+                           parts.time, parts.carrier});
+    parts.carrier->offer(link_tester_name,
+                         actor_cast<caf::actor>(made.link_tester));
   }
   if (parts.carrier && parts.storage_quota > 0)
     parts.carrier->offer(

@@ -7,6 +7,7 @@
 #include "actors/leader/coordinate_batcher.hpp"
 #include "actors/leader/session_expirer.hpp"
 #include "actors/raft/leader_client.hpp"
+#include "actors/raft/link_tester.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/recovery.hpp"
 #include "actors/raft/state_applier.hpp"
@@ -24,6 +25,7 @@ struct server {
   session_expirer_actor sessions;
   cluster_client_actor cluster;
   coordinate_batcher_actor coordinates;
+  link_tester_actor link_tester; // null without a carrier
 };
 
 struct server_parts {

@@ -4,6 +4,7 @@
 
 #include "actors/serving/blocking_queries.hpp"
 
+#include "actors/base/sender.hpp"
 #include "actors/serving/home.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/migration/migration.hpp"
@@ -35,6 +36,8 @@ constexpr int idle_updates_max = 16;
 
 // A completed query is charged to no client, so only a short one is remembered.
 constexpr std::size_t remembered_query_bytes_max = 4096;
+// Belongs to no query, and expires when this server stops following the log.
+constexpr std::uint64_t lag_ticket = 0;
 
 // The watched prefix depends on which keys exist. The group must stay where it
 // is while pending changes may still look for it there.
@@ -397,7 +400,21 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   subscribe(self);
 }
 
+// Clients then see the age of their result, and a lagging follower forwards
+// their next queries. Agents move theirs, unless they are of earlier releases.
+void expire_lagging_queries(blocking_queries_ptr self) {
+  const auto& source = self->state.readers->source();
+  const bool ends_all = source.is_lagging_follower() &&
+                        (source.disk.is_full() || source.disk.is_stalled());
+  for (auto* waiting : self->state.everybody)
+    for (auto& [ticket, query] : waiting->watchers)
+      if (ends_all || (query.client && !query.client->is_forwarded))
+        self->send(self, at::expire::value, ticket);
+}
+
 void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
+  if (ticket == lag_ticket)
+    return expire_lagging_queries(self);
   auto found = self->state.tickets.find(ticket);
   if (found == self->state.tickets.end())
     return;
@@ -425,6 +442,8 @@ blocking_queries(blocking_queries_ptr self, response_cache* readers,
   self->state.readers = readers;
   self->state.time = time;
   self->state.chance = prng(seed);
+  readers->source().raft.add_lag_listener(
+      std::bind_front(sender_to(self), at::expire::value, lag_ticket));
   return {
       [=](at::watch, const watch_request& asked) { on_watch(self, asked); },
       [=](at::unwatch, const watcher_actor& who, std::uint64_t number) {

@@ -13,10 +13,13 @@ namespace {
 std::uint64_t last_contact_ms(const serving_parts& with,
                               const http::read_options& options) {
   auto& source = with.readers->source();
-  if (options.level != http::consistency::stale ||
-      source.raft.current_leadership()->is_leader)
+  if (options.level != http::consistency::stale)
     return 0;
-  auto since = std::max(with.time->now() - source.raft.last_current(), span{});
+  const auto now = with.time->now();
+  auto current_at = source.raft.last_current();
+  if (source.raft.is_leader())
+    current_at = source.raft.is_current(now) ? now : source.raft.complete_at();
+  auto since = now - std::min(current_at, now);
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }

@@ -83,6 +83,7 @@ status node::start(const server_list& others) {
   adopt(strong(handles_.raft));
   adopt(strong(handles_.sessions));
   adopt(strong(handles_.cluster));
+  adopt(strong(handles_.link_tester));
   spawn_client_api();
   if (chosen_.members) {
     spawn_member(*std::move(kept), has_history);

@@ -33,6 +33,7 @@ OFFERED = {
     "joiner": ("bootstrapper_name", "bootstrapper_actor"),
     "aclcopier": ("acl_copier_name", "acl_copier_actor"),
     "quota": ("quota_source_name", "quota_source_actor"),
+    "linktest": ("link_tester_name", "link_tester_actor"),
     "wanfed": ("gateway_locator_name", "gateway_locator_actor"),
     "wangossip": ("gossip_tunnel_name", "gossip_tunnel_actor")}
 # The carrier lets only servers reach these, whatever the message is.
@@ -41,6 +42,7 @@ FOR_SERVERS = {
     "sessions": [atom("renew"), string("session")],
     "joiner": [atom("join"), record("roster", b"\0")],
     "quota": [atom("read")],
+    "linktest": [atom("report")],
     "aclcopier": [atom("report"), ("bool", b"\0")]}
 # Only servers reach these too. They exist with federation through gateways.
 FOR_FEDERATION = {

@@ -9,9 +9,6 @@
 namespace praetor::actors {
 namespace {
 
-// An ordinary election is over sooner, and resets no subscription.
-constexpr span leaderless_grace = std::chrono::seconds(2);
-
 model::acl_token_ptr stored_token(const storage::acl_table& acl,
                                   std::string_view secret) {
   return acl.token_of_secret(secret.empty() ? model::anonymous_secret : secret);
@@ -27,7 +24,7 @@ std::string rights_stamp(const serving_parts& with, const std::string& secret) {
 }
 
 std::string_view replica_condition(const serving_parts& with) {
-  if (replica_age(with) > leaderless_grace)
+  if (replica_age(with) > replica_grace)
     return view_protocol::leaderless;
   return with.readers->source().is_lagging_follower() ? "lagging" : "";
 }

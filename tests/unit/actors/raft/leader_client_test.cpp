@@ -193,8 +193,11 @@ TEST_CASE_FIXTURE(gateway_fixture, "a write waits for a leader that has "
   auto pending = write();
   readers->raft.set_leadership({true, true, "a", 1, {}, {}, 1});
   world.tell(gate, at::lead::value, true);
-  world.pass(2s);
+  world.pass(transferred_write_wait - leader_retry);
   CHECK(pending->pending());
+  world.pass(2 * leader_retry);
+  REQUIRE(pending->value);
+  CHECK(pending->value->failure.code == errc::in_doubt);
 }
 
 TEST_CASE_FIXTURE(gateway_fixture, "a probe needs a quorum and a working disk, "

@@ -1,0 +1,85 @@
+// Publishes whether this server keeps up with the log, and ends the waits that
+// depend on it when it does not.
+
+#include "actors/raft/peer.hpp"
+
+#include "actors/base/log_line.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// Blocking queries on a server that stays behind return this often.
+constexpr span lag_notice_interval = std::chrono::seconds(10);
+
+// An election after a crash is over a little sooner.
+span current_lag_max(const raft::core& core) {
+  return core.chosen().election_timeout * 5 / 2;
+}
+
+// All servers apply the same commands, so a backlog is no reason to leave one.
+void notify_of_lag(raft_peer_state& state, instant now) {
+  auto& shared = *state.readers;
+  const bool is_stuck = !shared.raft.is_current(now) &&
+                        !shared.raft.is_backlogged() &&
+                        (shared.is_lagging_follower() ||
+                         shared.raft.complete_at() < now - replica_grace);
+  if (!is_stuck) {
+    state.lag_notice_due = {};
+  } else if (now >= state.lag_notice_due) {
+    state.lag_notice_due = now + lag_notice_interval;
+    shared.raft.notify_of_lag();
+  }
+}
+
+} // namespace
+
+void note_append(raft_peer_state& state, const raft::append_entries& append,
+                 instant now) {
+  if (append.in_term < state.core->current_term())
+    return;
+  state.readers->raft.set_last_contact(now);
+  state.recency.on_append(append, now);
+  publish_freshness(state);
+}
+
+void publish_freshness(raft_peer_state& state) {
+  const auto& core = *state.core;
+  if (core.is_leader() && core.has_committed_in_term())
+    state.recency.on_commit(core.commit_index(), core.quorum_contact());
+  const auto applied = state.readers->state.newest().shared()->applied;
+  state.readers->raft.set_complete_at(state.recency.complete_at({applied}),
+                                      current_lag_max(core));
+}
+
+void watch_progress(raft_peer_ptr self) {
+  auto& state = self->state;
+  const auto& core = *state.core;
+  const auto now = state.time->now();
+  publish_freshness(state);
+  check_disk_stall(self);
+  auto& shared = *state.readers;
+  const bool waits_for_disk =
+      state.saving && core.commit_index() > core.saved_index() &&
+      now - state.save_began >= current_lag_max(core) / 2;
+  shared.disk.set_slow(!shared.raft.is_current(now) && state.saving &&
+                       (waits_for_disk || shared.disk.is_slow()));
+  notify_of_lag(state, now);
+  expire_stuck_writes(self);
+}
+
+void check_disk_stall(raft_peer_ptr self) {
+  auto& state = self->state;
+  if (!state.saving || state.refused_save ||
+      state.time->now() - state.save_began < raft::disk_stall_max)
+    return;
+  if (!std::exchange(state.is_disk_stalled, true)) {
+    log::warn("agent.raft: a write to the Raft log is stalled; check the disk "
+              "of the data directory");
+    state.readers->disk.set_stalled(true);
+    state.lag_notice_due = {};
+  }
+  if (!state.core->is_leader())
+    fail_proposers(self, "leadership lost while committing log");
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,56 @@
+#include "protocol/raft/freshness.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace praetor::raft {
+namespace {
+
+// Beyond this number, the newest mark is replaced, which overstates the lag.
+constexpr std::size_t commit_marks_max = 256;
+constexpr span commit_mark_spacing = std::chrono::milliseconds(10);
+// Clocks may differ in rate by less than one part in this many.
+constexpr int clock_drift_divisor = 8;
+
+} // namespace
+
+void freshness::on_commit(log_index commit, instant time) {
+  if (!unapplied_.empty()) {
+    const auto newest = unapplied_.back();
+    if (time < newest.time + commit_mark_spacing)
+      return;
+    if (commit <= newest.commit || unapplied_.size() == commit_marks_max)
+      unapplied_.pop_back();
+    commit = std::max(commit, newest.commit);
+  }
+  unapplied_.push_back({commit, time});
+}
+
+// The clocks have no common origin, but messages that arrive further apart than
+// they were sent have been delayed by the difference.
+void freshness::on_append(const append_entries& append, instant now) {
+  const auto sent_at = append.returned.sent_at;
+  const auto elapsed = now - std::exchange(received_at_, now);
+  if (std::exchange(leader_term_, append.in_term) != append.in_term) {
+    queue_time_ = {};
+    sent_at_ = sent_at;
+  } else {
+    queue_time_ += elapsed - elapsed / clock_drift_divisor;
+  }
+  if (sent_at > sent_at_) {
+    const auto advance = static_cast<std::uint64_t>(sent_at) -
+                         static_cast<std::uint64_t>(sent_at_);
+    queue_time_ -= span(std::min<std::uint64_t>(advance, queue_time_.count()));
+    sent_at_ = sent_at;
+  }
+  on_commit(append.commit, now - queue_time_);
+}
+
+std::optional<instant> freshness::complete_at(log_index applied) {
+  for (; !unapplied_.empty() && unapplied_.front().commit <= applied;
+       unapplied_.pop_front())
+    complete_at_ = std::max(complete_at_, {unapplied_.front().time});
+  return complete_at_;
+}
+
+} // namespace praetor::raft
