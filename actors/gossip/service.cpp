@@ -374,7 +374,6 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
     made->time = &on;
     made->carrier = carrier;
     made->leader_wait = wait;
-    made->probes_servers = false;
     made->seed = random_seed();
     return io::spawn_main(system, &on, server_client, std::move(made));
   };

@@ -65,6 +65,10 @@ void node_services::spawn_agent_cache(const node_environment& environment) {
   settings.record_bytes_max = record_bytes;
   settings.token_ttl = acl.ttl;
   settings.denies_when_down = acl.while_down == down_policy::deny;
+  if (!config.server)
+    settings.last_contact = [shared = core.readers] {
+      return shared->raft.last_contact();
+    };
   settings.budget = [this](const http::rendered_ptr& response) {
     return unsent.count(response);
   };

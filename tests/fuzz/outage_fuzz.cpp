@@ -3,6 +3,7 @@
 
 #include "actors/serving/outage/saved_answers.hpp"
 #include "actors/serving/outage/status_probe.hpp"
+#include "actors/serving/rpc/read_terms.hpp"
 #include "actors/serving/views/other_tokens.hpp"
 #include "dns/recursion.hpp"
 #include "dns/replay.hpp"
@@ -25,6 +26,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)other_tokens_in(reply.headers);
   (void)token_reports_in(reply);
   (void)take_grant(reply);
+  remote_packet granted{std::string("\0\0\1", 3) + input};
+  (void)take_grant(granted);
   (void)saved_request_of({.method = "GET", .target = "/v1/kv/?" + input},
                          "dc1");
   prng chance{1};

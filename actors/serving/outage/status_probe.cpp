@@ -8,6 +8,7 @@ namespace {
 
 constexpr const char* status_probe_target = "/v1/status/leader";
 constexpr const char* known_index_header = "X-Praetor-Known-Index";
+constexpr const char* is_current_header = "Current";
 constexpr const char* server_status_type = "application/x-praetor-status-1";
 
 } // namespace
@@ -40,6 +41,7 @@ agent::cluster_history history_of(const storage::state& state) {
 
 remote_reply to_reply(const server_status& status) {
   remote_reply reply{.status = 200, .content_type = server_status_type};
+  reply.headers.push_back({is_current_header, status.is_current ? "1" : "0"});
   byte_writer output(reply.body);
   output.u8(static_cast<std::uint8_t>(status.level));
   if (status.history)
@@ -51,11 +53,15 @@ server_status read_server_status(const remote_reply& reply) {
   using enum agent::service_level;
   if (reply.failure.code != errc::ok || reply.status >= 500)
     return {};
-  if (reply.content_type != server_status_type)
-    return {reply.body.starts_with("\"\"") ? stale_reads : full};
-  byte_reader input(reply.body);
-  return {std::min(agent::service_level{input.u8()}, full),
-          agent::read_history(input)};
+  server_status status{reply.body.starts_with("\"\"") ? stale_reads : full};
+  if (reply.content_type == server_status_type) {
+    byte_reader input(reply.body);
+    status = {std::min(agent::service_level{input.u8()}, full),
+              agent::read_history(input)};
+  }
+  const auto stated = header_of(reply, is_current_header);
+  status.is_current = stated.empty() ? status.level == full : stated == "1";
+  return status;
 }
 
 } // namespace praetor::actors

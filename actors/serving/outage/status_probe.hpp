@@ -6,7 +6,7 @@
 
 #include "actors/messages/remote.hpp"
 #include "protocol/agent/cluster_history.hpp"
-#include "protocol/agent/outage_detector.hpp"
+#include "protocol/agent/server_selector.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::actors {
@@ -14,9 +14,12 @@ namespace praetor::actors {
 struct server_status {
   agent::service_level level = agent::service_level::none;
   std::optional<agent::cluster_history> history = {};
+  /// A server of an earlier release counts as current while it has a leader.
+  bool is_current = false;
 };
 
-/// `known_index` is that of the agent's history.
+/// `known_index` is that of the agent's history. The response has a history
+/// only if the probe is also given a minimum index.
 remote_request make_status_probe(modify_index known_index);
 /// Nothing if the request is not a probe.
 std::optional<modify_index> known_index_in(const remote_request& request);

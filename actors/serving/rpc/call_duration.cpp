@@ -2,6 +2,7 @@
 
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/duration.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -51,6 +52,21 @@ bool may_take_long(const remote_request& request) {
   constexpr std::size_t quick_body_bytes_max = 1U << 20;
   return request.body.size() > quick_body_bytes_max ||
          is_blocking_query(request);
+}
+
+void shorten_wait(remote_request& request, span elapsed) {
+  auto wait = parse_duration(query_parameter(request, "wait").value_or(""));
+  auto& target = request.target;
+  auto begin =
+      std::min(target.find("?wait="), target.find("&wait=", target.find('?')));
+  if (!wait || *wait <= span{} || begin == std::string::npos)
+    return;
+  begin += std::string_view("?wait=").size();
+  // A wait of 0 would mean the default.
+  const auto left_ms =
+      std::max<span::rep>((*wait - elapsed) / std::chrono::milliseconds(1), 1);
+  target.replace(begin, target.find_first_of("&;", begin) - begin,
+                 std::to_string(left_ms) + "ms");
 }
 
 } // namespace praetor::actors

@@ -9,5 +9,8 @@ namespace praetor::actors {
 bool is_subscription(const remote_request& request);
 bool follows_changes(const remote_request& request);
 bool may_take_long(const remote_request& request);
+/// A blocking query that moves to another server must end when its client
+/// expects it to.
+void shorten_wait(remote_request& request, span elapsed);
 
 } // namespace praetor::actors

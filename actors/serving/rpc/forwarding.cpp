@@ -42,7 +42,7 @@ remote_request to_remote(const http_services& services,
         ("max_stale=" + std::to_string(node.discovery_max_stale.count()) +
          "ns");
   made.policy = &asked.policy();
-  constexpr std::size_t usual_headers = 5;
+  constexpr std::size_t usual_headers = 6;
   made.headers.reserve(usual_headers);
   for (auto name : forwarded_headers)
     if (auto* value = asked.find_header(name))

@@ -26,6 +26,15 @@ void catch_up_with_leader(rpc_server_ptr self,
           [done](caf::error&) { done(false); });
 }
 
+server_tag own_server_tag(const serving_parts& with) {
+  return tag_of_server(with.node_context->node_name,
+                       with.node_context->datacenter);
+}
+
+bool is_current_server(const serving_parts& with) {
+  return with.readers->source().is_current(with.time->now());
+}
+
 } // namespace
 
 bool reads_state(const http::action& action) {
@@ -43,6 +52,12 @@ modify_index served_index(const shared_state& source) {
   // it.
   auto relayed = source.raft.relayed_index();
   return std::max(relayed, source.state.newest().shared()->applied);
+}
+
+bool is_too_stale_for(const serving_parts& with,
+                      const remote_request& request) {
+  return !is_current_server(with) &&
+         requires_current(request, own_server_tag(with));
 }
 
 void execute_monotonic(rpc_server_ptr self, const open_request& to,
@@ -72,15 +87,18 @@ report_status(rpc_server_ptr self, const remote_request& probe,
   auto promise = self->make_response_promise<remote_reply>();
   const auto& source = self->state.with->readers->source();
   const auto min_index = min_index_of(probe).value_or(0);
-  auto respond = [=, &source](bool is_current) mutable {
+  const bool wants_history = min_index_of(probe).has_value();
+  auto respond = [=, &source](bool has_caught_up) mutable {
     auto state = source.state.newest();
-    server_status status;
-    if (is_current || source.is_lagging_follower() ||
+    server_status status{.is_current = is_current_server(*self->state.with)};
+    if (has_caught_up || source.is_lagging_follower() ||
         (source.can_serve_stale_reads() && state->applied >= min_index))
       status.level = source.raft.current_leadership()->leader_known
                          ? agent::service_level::full
                          : agent::service_level::stale_reads;
-    if (is_current || state->applied >= std::max<modify_index>(known_index, 1))
+    if (wants_history &&
+        (has_caught_up ||
+         state->applied >= std::max<modify_index>(known_index, 1)))
       status.history = history_of(*state);
     promise.deliver(to_reply(status));
   };
@@ -98,9 +116,17 @@ resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded) {
   auto& source = self->state.with->readers->source();
   auto rules = std::make_shared<dns::settings>(forwarded.rules);
   auto min_index = take_min_index(*rules);
+  const auto& with = *self->state.with;
+  const auto terms = take_terms(*rules, own_server_tag(with));
   dns::unpack_options(*rules);
   auto port =
       std::make_shared<packet_promise>(promise, min_index ? &source : nullptr);
+  if (terms && terms->requires_current && !is_current_server(with)) {
+    port->deliver(refused_packet());
+    return promise;
+  }
+  if (terms && with.access)
+    port->add_grant(with, forwarded.token);
   dns_question question;
   question.packet = std::make_shared<const std::string>(forwarded.packet);
   question.via = forwarded.via;

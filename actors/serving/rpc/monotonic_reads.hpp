@@ -14,6 +14,9 @@ bool reads_state(const http::action& action);
 /// The highest log index that a response of this server can reflect so far.
 modify_index served_index(const shared_state& source);
 
+/// Whether the request is only for a current server, and this one is not.
+bool is_too_stale_for(const serving_parts& with, const remote_request& request);
+
 /// Executes an action that `reads_state`, or calls `send_elsewhere` if this
 /// server cannot reach `min_index`.
 void execute_monotonic(rpc_server_ptr self, const open_request& to,

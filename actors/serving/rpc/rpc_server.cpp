@@ -126,7 +126,7 @@ public:
     auto& one = self_->state.calls.at(number);
     one.asked = asked;
     auto client = std::make_shared<const waiting_client>(
-        waiting_client{one.by.node, one.by.address, one.client_name});
+        waiting_client{one.by.node, one.by.address, one.client_name, true});
     self_->send(self_->state.with->watches, at::watch::value,
                 watch_request{watcher_actor{self_}, number, std::move(asked),
                               std::move(client)});
@@ -322,7 +322,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     promise.deliver(std::move(response));
     source.shutdown.count_remote_writes(-writes);
   };
-  if (source.shutdown.is_draining()) {
+  if (source.shutdown.is_draining() || is_too_stale_for(*state.with, asked)) {
     respond(sent_elsewhere());
     return promise;
   }

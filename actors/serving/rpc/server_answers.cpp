@@ -66,7 +66,7 @@ bool accept_state_index(server_client_ptr self, modify_index min_index,
     auto& cluster = state.outage.cluster;
     check_servers(self, true);
     if (cluster.needs_proof() && *state_index < cluster.known().applied) {
-      for (auto& server : state.servers)
+      for (auto& [id, server] : state.servers)
         server.proven_until = {};
       return false;
     }
@@ -82,7 +82,7 @@ void remember_reply(server_client_ptr self, const remote_request& request,
   auto& state = self->state;
   const answer_origin origin{state.time->now(), state_index, take_grant(reply)};
   if (reply.status == 200 && (state_index > 0 || !is_read(request)))
-    state.outage.detector.on_success();
+    state.selector.on_success(origin.received_at);
   // Another server may have a leader, and thus newer data.
   if (reply.status == 200 && reply.is_read && !reply.source.leader_known &&
       state_index > 0)
@@ -112,7 +112,7 @@ void remember_packet(server_client_ptr self, const saved_request& saved,
                      std::string& packet, const answer_origin& origin) {
   if (!dns::is_settled(packet))
     return;
-  self->state.outage.detector.on_success();
+  self->state.selector.on_success(origin.received_at);
   remote_reply reply{.status = 200, .body = std::move(packet)};
   self->state.saved->put(saved, reply, origin);
   packet = std::move(reply.body);
@@ -138,7 +138,7 @@ void save_answers(server_client_ptr self) {
     return;
   save_soon(self);
   const auto now = state.time->now();
-  const bool is_urgent = outage.detector.level() == agent::service_level::none;
+  const bool is_urgent = state.selector.level() == agent::service_level::none;
   if (outage.is_saving || !outage.writes.allows(now, is_urgent) ||
       (change == unsaved_change::age && !is_urgent &&
        now < outage.saved_at + answer_age_interval))

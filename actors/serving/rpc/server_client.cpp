@@ -11,7 +11,6 @@
 #include "actors/transport/reply_parts.hpp"
 #include "http/doctor/marker.hpp"
 #include "protocol/base/errors.hpp"
-#include "protocol/base/stagger.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -23,24 +22,16 @@ using client_job = server_client_state::job;
 using job_ptr = server_client_state::job_ptr;
 using server = server_client_state::server;
 
-void shuffle(server_client_state& state) {
-  state.chance.shuffle(state.servers);
-  auto members = state.readers->gossip.lan_members.load();
-  auto period = scaled_period(rebalance_interval, members);
-  state.rebalance_due = state.time->now() + random_between(state.chance, period,
-                                                           period + period / 2);
-}
-
 // Only the server that is asked is connected to: an idle connection costs a
 // server more than all requests of its agent do.
 void connect_to_first(server_client_state& state) {
-  auto& first = state.servers.front();
-  for (auto& other : state.servers | std::views::drop(1)) {
+  auto& first = state.chosen();
+  if (first.cluster)
+    return;
+  for (auto& [id, other] : state.servers) {
     other.cluster = nullptr;
     other.rpc_server = nullptr;
   }
-  if (first.cluster)
-    return;
   first.cluster = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
       first.address, cluster_client_name, io::priority::bulk));
   first.rpc_server = caf::actor_cast<rpc_server_actor>(
@@ -49,11 +40,12 @@ void connect_to_first(server_client_state& state) {
 
 void send(server_client_ptr self, const job_ptr& one) {
   auto& state = self->state;
-  if (state.time->now() >= state.rebalance_due)
-    shuffle(state);
+  if (one->is_canceled)
+    return one->give_up(fail(errc::unavailable, "the request was canceled"));
+  state.selector.rebalance_if_due(state.time->now());
   if (state.saved && divert(self, one))
     return;
-  if (state.servers.empty())
+  if (!state.selector.has_servers())
     return one->give_up(no_known_server());
   connect_to_first(state);
   one->send(one);
@@ -84,6 +76,7 @@ pass_on(server_client_ptr self, Handle server::*which, const Ts&... what) {
   begin_job(
       self, true,
       [=](const job_ptr& one) {
+        one->is_urgent = std::is_same_v<Reply, read_index_reply>;
         ask_first_server<Reply>(self, one, which, finish, what...);
       },
       [=](error why) mutable { finish(refusal<Reply>(std::move(why))); });
@@ -101,8 +94,8 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
   begin_job(
       self, false,
       [=](const job_ptr& job) {
-        if (command.credentials &&
-            self->state.servers.front().takes_agent_tokens)
+        job->body_bytes = (*command.data).size();
+        if (command.credentials && self->state.chosen().takes_agent_tokens)
           ask_first_server<model::outcome>(self, job, &server::rpc_server,
                                            finish, at::propose::value, command,
                                            *command.credentials);
@@ -128,6 +121,7 @@ remote_reply failure_reply(error cause) {
 
 struct pending_call : read_batch::group {
   std::optional<saved_request> saved;
+  std::optional<instant> sent_at = {}; // of a blocking query
 };
 
 void deliver_to_clients(server_client_ptr self, pending_call& rpc,
@@ -189,27 +183,44 @@ job_ptr make_call_job(server_client_ptr self, pending_call& rpc) {
   return job;
 }
 
+void set_pace(client_job& job, const remote_request& request,
+              bool is_later_step) {
+  using enum server_client_state::pace;
+  const auto& policy = policy_of(request);
+  if (is_later_step || may_take_long(request) || follows_changes(request))
+    job.expected = is_read(request) && !is_later_step ? watch : transfer;
+  job.may_time_out = is_later_step ? is_read(request)
+                                   : job.expected == quick &&
+                                         !policy.has(http::trait::snapshot);
+  job.body_bytes = request.body.size();
+  job.is_urgent = policy.has(http::trait::renewal);
+}
+
+void prepare_watch(client_job& job, pending_call& rpc, instant now) {
+  if (auto earlier = std::exchange(rpc.sent_at, now))
+    shorten_wait(rpc.request, now - *earlier);
+  // A view must know at once that it is no longer kept current.
+  if (is_subscription(rpc.request)) {
+    job.until = {};
+    job.losses = lost_questions_max;
+  }
+}
+
 void send_call(server_client_ptr self, read_batch::group group) {
   auto rpc = std::make_shared<pending_call>(pending_call{std::move(group), {}});
   bool is_later_step = select_transfer_server(self->state, rpc->request);
+  auto new_job = make_call_job(self, *rpc);
+  set_pace(*new_job, rpc->request, is_later_step);
   begin_job(
       self, policy_of(rpc->request).is_repeatable(rpc->request.method),
       [=](const job_ptr& job) {
         auto& request = rpc->request;
-        bool is_quick = !may_take_long(request) && !is_later_step;
-        job->is_watched = job->is_watched && is_quick;
-        job->may_time_out =
-            is_later_step ? is_read(request)
-                          : is_quick && !follows_changes(request) &&
-                                !policy_of(request).has(http::trait::snapshot);
-        // A view must know at once that it is no longer kept current.
-        if (!is_quick && is_subscription(request)) {
-          job->until = {};
-          job->losses = lost_questions_max;
-        }
+        if (job->expected == server_client_state::pace::watch)
+          prepare_watch(*job, *rpc, self->state.time->now());
         set_min_index(request, self->state.floor.index());
-        auto receiver = self->state.servers.front().rpc_server;
-        self->state.asked[request.ticket] = receiver;
+        set_terms(request, terms_for(self->state, *job));
+        auto receiver = receiver_for(self->state, *job, &server::rpc_server);
+        self->state.asked[request.ticket] = {receiver, job};
         ask_first_server<remote_reply>(
             self, job, &server::rpc_server,
             [=](remote_reply& reply) {
@@ -230,8 +241,7 @@ void send_call(server_client_ptr self, read_batch::group group) {
       [=](error cause) {
         deliver_to_clients(self, *rpc, failure_reply(std::move(cause)));
       },
-      self->state.rate.sender_of(rpc->request), !is_later_step,
-      make_call_job(self, *rpc));
+      self->state.rate.sender_of(rpc->request), !is_later_step, new_job);
 }
 
 void flush_reads(server_client_ptr self) {
@@ -271,7 +281,7 @@ caf::typed_response_promise<error> sync(server_client_ptr self,
         auto done = [=](const node_slice& given) mutable {
           promise.deliver(publish_slice(self->state.readers->state, given));
         };
-        if (self->state.servers.front().takes_agent_tokens)
+        if (self->state.chosen().takes_agent_tokens)
           ask_first_server<node_slice>(self, one, &server::rpc_server, done,
                                        at::sync::value, name,
                                        self->state.agent_token());
@@ -285,30 +295,47 @@ caf::typed_response_promise<error> sync(server_client_ptr self,
 
 void tell(server_client_ptr self, const leadership_listener_actor& who) {
   self->send(who, at::lead::value,
-             !self->state.servers.empty() &&
+             self->state.selector.has_servers() &&
                  !self->state.outage.suspends_syncs);
+}
+
+// A server that gossip has dropped may still have requests.
+void forget_unlisted_servers(server_client_state& state) {
+  std::erase_if(state.servers, [&](const auto& entry) {
+    return !entry.second.is_listed && entry.second.watch_count == 0 &&
+           std::ranges::none_of(state.attempts, [&](const auto& sent) {
+             return sent.second.server == entry.first;
+           });
+  });
 }
 
 void on_server_list(server_client_ptr self, const server_list& known) {
   auto& state = self->state;
-  auto before = std::exchange(state.servers, {});
+  const bool had_servers = state.selector.has_servers();
   bool has_new_server = false;
-  for (auto& one : known.servers) {
-    auto found = std::find_if(before.begin(), before.end(), [&](auto& each) {
-      return each.id == one.id && each.address == one.address;
-    });
-    has_new_server |= found == before.end();
-    state.servers.push_back(
-        found != before.end() ? *found : server{one.id, one.address, {}, {}});
-    state.servers.back().takes_agent_tokens = one.takes_agent_tokens;
-  }
+  std::vector<node_id> ids;
   leadership now;
-  for (auto& one : state.servers)
+  for (auto& one : known.servers) {
+    auto& listed = state.servers[one.id];
+    if (std::exchange(listed.address, one.address) != one.address ||
+        !listed.is_listed) {
+      has_new_server = true;
+      listed.cluster = nullptr;
+      listed.proven_until = {};
+    }
+    listed.tag = tag_of_server(one.name, one.datacenter);
+    listed.takes_agent_tokens = one.takes_agent_tokens;
+    ids.push_back(one.id);
     now.peer_addresses.push_back(one.address);
+  }
+  for (auto& [id, each] : state.servers)
+    each.is_listed = std::ranges::count(ids, id) > 0;
+  forget_unlisted_servers(state);
+  state.selector.set_agents(state.readers->gossip.lan_members);
+  state.selector.set_servers(ids, state.time->now());
   state.readers->raft.set_leadership(std::move(now));
-  if (before.empty() != state.servers.empty())
+  if (had_servers == ids.empty())
     notify_listeners(self);
-  shuffle(state);
   if (has_new_server)
     check_new_servers(self);
   else
@@ -317,9 +344,13 @@ void on_server_list(server_client_ptr self, const server_list& known) {
 
 void tick(server_client_ptr self) {
   self->state.tick_is_due = false;
-  check_attempts(self);
-  if (self->state.saved)
+  if (self->state.saved) {
+    expire_attempts(self);
+    run_selector(self);
     rescue_slow_requests(self);
+    if (!self->state.attempts.empty())
+      tick_soon(self);
+  }
   resend_held(self);
 }
 
@@ -327,8 +358,11 @@ void cancel_call(server_client_ptr self, std::uint64_t ticket) {
   auto& state = self->state;
   if (auto parked = state.outage.parked.extract(ticket))
     parked.mapped()->give_up(no_known_server());
-  if (auto sent = state.asked.find(ticket); sent != state.asked.end())
-    self->send(sent->second, at::unwatch::value, ticket);
+  if (auto sent = state.asked.find(ticket); sent != state.asked.end()) {
+    const auto& [receiver, job] = sent->second;
+    job->is_canceled = job->expected == server_client_state::pace::watch;
+    self->send(receiver, at::unwatch::value, ticket);
+  }
 }
 
 } // namespace
@@ -378,6 +412,7 @@ server_client(server_client_ptr self,
   static_cast<server_client_parts&>(state) = std::move(*parts);
   PRAETOR_ASSERT(state.readers && state.time && state.carrier);
   state.chance = prng(state.seed);
+  state.selector = agent::server_selector(state.chance.next());
   if (state.saved)
     start_outage_checks(self);
   return {
@@ -433,7 +468,7 @@ server_client(server_client_ptr self,
       [](at::publish, const state_update&) {},
       [=](at::tick) { tick(self); },
       [=](at::flush) { flush_reads(self); },
-      [=](at::expire) { on_outage_tick(self); },
+      [=](at::expire) { run_selector(self); },
       [=](at::renew) { on_history_due(self); },
       [=](at::save) { on_save_due(self); },
   };

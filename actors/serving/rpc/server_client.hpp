@@ -4,9 +4,10 @@
 #include "actors/raft/leader_client.hpp"
 #include "actors/serving/outage/answer_file.hpp"
 #include "actors/serving/rpc/read_batch.hpp"
+#include "actors/serving/rpc/read_terms.hpp"
 #include "actors/serving/rpc/rpc_rate.hpp"
 #include "actors/transport/state_index.hpp"
-#include "protocol/agent/outage_detector.hpp"
+#include "protocol/agent/server_selector.hpp"
 #include "protocol/agent/write_budget.hpp"
 
 #include <atomic>
@@ -16,24 +17,6 @@ namespace praetor::actors {
 /// The name under which carriers know a server's gateway.
 inline constexpr auto cluster_client_name = caf::atom("gateway");
 
-/// An agent goes over to another server about so often, that their loads
-/// even out; up to half as long again, drawn by chance (as Consul does).
-inline constexpr span rebalance_interval = std::chrono::minutes(2);
-
-/// A question whose server was lost while it had it, perhaps for as long as a
-/// blocking query waits, is asked anew so often. Each CA rotation counts too.
-inline constexpr int lost_questions_max = 8;
-
-/// A server is probed when it has not responded to a request for this long.
-inline constexpr span probe_after = std::chrono::milliseconds(150);
-/// If it leaves the probe unanswered for as long, the other servers are probed,
-/// one more after each of these intervals.
-inline constexpr span probe_next_after = std::chrono::milliseconds(100);
-/// The probes start over after this time.
-inline constexpr span probe_round_max = std::chrono::seconds(1);
-/// After an election all servers respond at about the same time. A server that
-/// is this much later than another one is presumed lost.
-inline constexpr span probe_skew_max = std::chrono::milliseconds(50);
 /// On a slow network, a write is not presumed lost before this many usual
 /// response times have passed, because retransmissions take several.
 inline constexpr int lost_write_round_trips = 16;
@@ -68,14 +51,12 @@ struct server_client_parts {
   io::carrier* carrier = nullptr;
   span leader_wait = leader_wait_default;
   std::uint64_t seed = 1;
-  /// Whether a server that is slow to respond is probed. Between datacenters,
-  /// ordinary delays are as long as the limits for that.
-  bool probes_servers = true;
   std::shared_ptr<const request_limit> limit; // none: no limit
   bool has_acls = false;
   /// The ACL token with which anti-entropy reads the catalog.
   std::function<std::string()> agent_token = [] { return std::string(); };
-  /// Null between datacenters, where outages are not detected.
+  /// Null between datacenters. Servers are not probed there, because ordinary
+  /// delays are as long as the limits for that.
   std::shared_ptr<saved_answers> saved;
   answer_writer_actor writer; // null without a data directory
 };
@@ -87,12 +68,21 @@ struct server_client_state : server_client_parts {
   static inline const char* name = "server_client";
 
   struct server {
-    node_id id;
     std::string address;
+    server_tag tag{};
+    bool is_listed = true; // or it only has requests left
     cluster_client_actor cluster;
     rpc_server_actor rpc_server;
     bool takes_agent_tokens = false;
     instant proven_until{}; // see `proof_lifetime`
+    std::size_t watch_count = 0;
+    std::size_t body_bytes = 0; // of its attempts
+  };
+  /// How soon a response is due.
+  enum class pace : std::uint8_t {
+    quick,
+    watch,    // it waits for a change, and can do so at any server
+    transfer, // a large body, or a later step of a snapshot
   };
   /// What was asked, until it is answered.
   struct job {
@@ -101,8 +91,12 @@ struct server_client_state : server_client_parts {
     int losses = 0;               // of servers that had it
     std::size_t refusals = 0;     // by servers that are behind or stopping
     instant retry_at{};
-    /// False for requests that may rightly take long, such as blocking queries.
-    bool is_watched = true;
+    pace expected = pace::quick;
+    std::size_t body_bytes = 0;
+    bool is_urgent = false; // it must not queue behind writes
+    bool is_canceled = false;
+    bool requires_current = false; // in its latest attempt
+    int stale_refusals = 0;
     bool may_time_out = true; // false for blocking queries and large transfers
     std::uint64_t ticket = 0; // of a forwarded HTTP request
     std::function<void(const std::shared_ptr<job>&)> send;
@@ -120,21 +114,11 @@ struct server_client_state : server_client_parts {
     job_ptr request;
     node_id server;
     instant sent_at;
+    bool is_withdrawn = false;
   };
-  /// A server that has not responded in time, while it is being probed.
-  struct suspicion {
-    node_id server;
-    instant probed_at;
-    std::deque<node_id> unprobed; // the alternatives
-    instant next_probe_at;
-    /// When another server turned out to have a leader.
-    std::optional<instant> replaced_at;
-  };
-
   struct outage_state {
-    agent::outage_detector detector;
-    bool is_ticking = false;
     bool is_reported = false;
+    bool has_unprobed_servers = false;
     std::optional<instant> leaderless_since;
     bool suspends_syncs = false;
     instant join_deadline{};
@@ -153,11 +137,13 @@ struct server_client_state : server_client_parts {
   };
 
   outage_state outage;
-  std::deque<server> servers;                // the first one is asked
-  std::map<std::uint64_t, attempt> attempts; // by a serial number
+  agent::server_selector selector;
+  std::optional<timer_id> selector_timer;
+  std::map<node_id, server> servers;
+  /// By a serial number. Watches are apart, so that no timer looks at them.
+  std::map<std::uint64_t, attempt> attempts;
+  std::map<std::uint64_t, attempt> watches;
   std::uint64_t attempts_made = 0;
-  std::optional<suspicion> suspect;
-  instant next_suspicion_at{};
   /// Follows a fast response at once, and slow ones gradually.
   std::optional<span> usual_response_time;
   std::vector<leadership_listener_actor> listeners;
@@ -165,15 +151,16 @@ struct server_client_state : server_client_parts {
   read_batch unsent_reads;
   read_floor floor;
   /// Who has the request of that ticket.
-  std::map<std::uint64_t, rpc_server_actor> asked;
+  std::map<std::uint64_t, std::pair<rpc_server_actor, job_ptr>> asked;
   rpc_rate rate;
   bool tick_is_due = false;
-  instant rebalance_due{};
   prng chance{1};
+
+  server& chosen() { return servers.at(selector.chosen()); }
 };
 
 /// It sends itself `at::flush` to send the `unsent_reads`. Its timers send
-/// `at::expire` during outages, `at::renew` for the history, and `at::save`.
+/// `at::expire` for the selector, `at::renew` for the history, and `at::save`.
 using server_client_actor = cluster_client_actor::extend<
     caf::reacts_to<at::flush>, caf::reacts_to<at::expire>,
     caf::reacts_to<at::renew>, caf::reacts_to<at::save>>;
@@ -191,45 +178,48 @@ void tick_soon(server_client_ptr self);
 void notify_listeners(server_client_ptr self);
 void resend_held(server_client_ptr self);
 /// Returns true if the request continues a snapshot transfer. If its server is
-/// in this datacenter, it becomes the first one.
+/// in this datacenter, it becomes the chosen one.
 bool select_transfer_server(server_client_state& state,
                             const remote_request& request);
 
 // -- server_failover.cpp
 
-/// Sends the request again a little later, to the server that is first then.
+/// Sends the request again a little later, to the server that is chosen then.
 /// Fails it with `why` if its time is over.
 void hold(server_client_ptr self, const server_client_state::job_ptr& one,
           error why);
 /// Holds a request that its server has declined to execute.
 void hold_refused(server_client_ptr self,
                   const server_client_state::job_ptr& refused, error why);
-/// Makes the server the last choice.
-void demote(server_client_ptr self, const node_id& id);
+/// Decides whether the next attempt of a read is only for a current server.
+read_terms terms_for(server_client_state& state, server_client_state::job& job);
+/// A server has no leader, or has declined to execute the request.
+void on_refusal(server_client_ptr self, const node_id& id, bool is_stale);
 void on_lost_reply(server_client_ptr self,
                    const server_client_state::job_ptr& one, const node_id& id,
                    const caf::error& why);
-/// Notes a request that is being sent to the first server.
+/// Notes a request that is being sent to the chosen server.
 std::uint64_t track_attempt(server_client_ptr self,
                             const server_client_state::job_ptr& request);
 /// Returns false if the attempt was abandoned, so its response must be ignored.
 bool settle_attempt(server_client_state& state, std::uint64_t serial);
-/// Probes a server that does not respond, and moves on to one that does.
-void check_attempts(server_client_ptr self);
-std::deque<server_client_state::server>::iterator
-find_server(server_client_state& state, const node_id& id);
-/// What a distant server needs for a response with one retransmission.
-span travel_time(server_client_state& state, const node_id& id);
+void drop_attempt(server_client_state& state, std::uint64_t serial);
+std::map<node_id, agent::server_load> server_loads(server_client_state& state);
+/// Carries out the selector's verdicts.
+void leave_servers(server_client_ptr self,
+                   const agent::selector_output& output);
+void expire_attempts(server_client_ptr self);
 error unreachable_servers(const server_client_state& state);
 
 // -- server_outage.cpp
 
 void start_outage_checks(server_client_ptr self);
-/// Starts a round of probes. Only `is_news` shortens the pause between two.
+/// Sends the selector's probes, and acts on its decisions.
+void run_selector(server_client_ptr self);
+/// See `server_selector::suspect_outage`.
 void check_servers(server_client_ptr self, bool is_news = false);
 void check_new_servers(server_client_ptr self);
 void on_history_due(server_client_ptr self);
-void on_outage_tick(server_client_ptr self);
 /// Returns true if the request must not be sent now. It has then been answered,
 /// failed or held.
 bool divert(server_client_ptr self, const server_client_state::job_ptr& job);

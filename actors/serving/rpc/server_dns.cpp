@@ -20,6 +20,8 @@ void send_question(server_client_ptr self,
                    pending_question& query) {
   auto min_index = self->state.floor.index();
   set_min_index(query.question, min_index);
+  if (self->state.saved)
+    set_terms(query.question, terms_for(self->state, *job));
   auto done = [=, &query](remote_packet& reply) {
     const auto now = self->state.time->now();
     const bool was_refused = is_refused(reply);
@@ -28,12 +30,14 @@ void send_question(server_client_ptr self,
       job->until = std::min(job->until, now + refused_dns_wait);
       return hold_refused(self, job, no_leader());
     }
+    const auto grant = take_grant(reply);
     if (reply.bytes.empty())
       return job->give_up(no_reachable_server({}));
     if (query.saved)
       remember_packet(self, *query.saved, reply.bytes,
                       {.received_at = now,
                        .state_index = state_index.value_or(0),
+                       .grant = grant,
                        .is_weighted = query.question.rules.weighted_order});
     query.promise.deliver(std::move(reply));
   };

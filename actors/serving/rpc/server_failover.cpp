@@ -1,13 +1,6 @@
-// How a client agent leaves a server that is paused, cut off or without a
-// leader, long before the connection or the request times out.
-//
-// Slowness alone is no reason to leave: during an election, or while the
-// leader's disk is slow, no server is faster. So the agent asks its server, and
-// then the others, to confirm the leader with a quorum. It moves only if
-// another server can do that and its own cannot.
+// The requests that servers have not responded to, and what becomes of them
+// when `server_selector` abandons a server or its connection is lost.
 
-#include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "protocol/base/errors.hpp"
 
@@ -16,159 +9,116 @@
 namespace praetor::actors {
 namespace {
 
-span round_trip_to(server_client_state& state, const node_id& id) {
-  auto server = find_server(state, id);
-  return server == state.servers.end()
-             ? span{}
-             : state.carrier->round_trip(server->address);
-}
+using job_pace = server_client_state::pace;
 
-bool is_suspected(const server_client_state& state, const node_id& id) {
-  return state.suspect && state.suspect->server == id;
-}
-
-// The request is only slow. A read stays with this server for good, as it may
-// be waiting for a change.
-void clear_suspicion(server_client_state& state, const node_id& id) {
-  if (!is_suspected(state, id))
-    return;
-  state.suspect.reset();
-  state.next_suspicion_at = state.time->now() + probe_after;
-  for (auto& [serial, sent] : state.attempts)
-    if (sent.server == id && sent.request->changes_nothing)
-      sent.request->is_watched = false;
-}
+// A read that takes longer than this may be waiting for a change.
+constexpr span quick_read_time = std::chrono::seconds(1);
+constexpr std::size_t upload_bytes_min = std::size_t{1} << 20;
 
 // A server returns a withdrawn write that still waits for a leader, and lets
 // any other write complete.
 void withdraw(server_client_ptr self, std::uint64_t ticket) {
   auto receiver = self->state.asked.find(ticket);
   if (receiver != self->state.asked.end())
-    self->send(receiver->second, at::unwatch::value, ticket);
+    self->send(receiver->second.first, at::unwatch::value, ticket);
 }
 
-// Repeats the suspect's reads elsewhere, once: a read may be slow everywhere.
-void withdraw_requests(server_client_ptr self, const node_id& suspect) {
+// Removes the attempts that match, whose responses are then ignored.
+std::vector<server_client_state::job_ptr> take_attempts(
+    server_client_state& state,
+    std::map<std::uint64_t, server_client_state::attempt>& attempts,
+    const std::function<bool(server_client_state::attempt&)>& matches) {
+  std::vector<server_client_state::job_ptr> jobs;
+  for (auto next = attempts.begin(); next != attempts.end();)
+    if (auto& [serial, sent] = *next++; matches(sent)) {
+      jobs.push_back(sent.request);
+      drop_attempt(state, serial);
+    }
+  return jobs;
+}
+
+// Returns whether it has held any for the chosen server.
+bool move_reads(server_client_ptr self, const node_id& id) {
   auto& state = self->state;
-  std::erase_if(state.attempts, [&](auto& entry) {
-    auto& request = entry.second.request;
-    if (entry.second.server != suspect || !request->is_watched)
+  auto is_movable = [&](server_client_state::attempt& sent) {
+    if (sent.server != id || sent.request->expected == job_pace::transfer)
       return false;
-    withdraw(self, request->ticket);
-    if (!request->changes_nothing)
-      return false;
-    request->is_watched = false;
-    state.held.push_back(request);
-    return true;
-  });
-  tick_soon(self);
-}
-
-void replace_server(server_client_ptr self, const node_id& suspect,
-                    const node_id& replacement) {
-  auto& state = self->state;
-  auto server = find_server(state, replacement);
-  if (!state.suspect || state.suspect->server != suspect ||
-      state.suspect->replaced_at || server == state.servers.end())
-    return;
-  auto former = find_server(state, suspect);
-  log::info("agent.client: switching servers, because the current one does not "
-            "respond or has no leader: from={} to={}",
-            former == state.servers.end() ? suspect : former->address,
-            server->address);
-  std::rotate(state.servers.begin(), server, state.servers.end());
-  state.suspect->replaced_at = state.time->now();
-  withdraw_requests(self, suspect);
-}
-
-void probe(server_client_ptr self, const node_id& suspect, const node_id& id) {
-  auto& state = self->state;
-  auto server = find_server(state, id);
-  if (server == state.servers.end())
-    return;
-  auto gateway = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
-      server->address, cluster_client_name, io::priority::bulk));
-  request(self, gateway, at::probe::value)
-      .then(
-          [=](const read_index_reply& reply) {
-            if (reply.failure.code != errc::ok)
-              return;
-            if (id == suspect)
-              clear_suspicion(self->state, id);
-            else
-              replace_server(self, suspect, id);
-          },
-          [](caf::error&) {}); // a failure counts like silence
-}
-
-void begin_suspicion(server_client_ptr self, const node_id& id) {
-  auto& state = self->state;
-  auto now = state.time->now();
-  server_client_state::suspicion suspect{
-      id, now, {}, now + probe_after + round_trip_to(state, id), {}};
-  for (auto& server : state.servers)
-    if (server.id != id)
-      suspect.unprobed.push_back(server.id);
-  if (suspect.unprobed.empty())
-    return;
-  state.suspect = std::move(suspect);
-  probe(self, id, id);
+    if (!std::exchange(sent.is_withdrawn, true))
+      withdraw(self, sent.request->ticket);
+    return sent.request->changes_nothing;
+  };
+  auto reads = take_attempts(state, state.attempts, is_movable);
+  if (state.servers.at(id).watch_count > 0)
+    for (auto& watch : take_attempts(state, state.watches, is_movable)) {
+      watch->until = state.time->now() + state.leader_wait;
+      reads.push_back(std::move(watch));
+    }
+  state.held.insert(state.held.end(), reads.begin(), reads.end());
+  return !reads.empty();
 }
 
 // Sending these writes again could execute them twice.
-void fail_lost_writes(server_client_state& state, const node_id& suspect) {
-  auto usual = std::max(state.usual_response_time.value_or(span{}),
-                        round_trip_to(state, suspect));
+void fail_lost_writes(server_client_state& state, const node_id& id) {
+  auto usual =
+      std::max(state.usual_response_time.value_or(span{}),
+               state.carrier->round_trip(state.servers.at(id).address));
   auto wait = std::max(lost_write_wait, usual * lost_write_round_trips);
-  std::vector<server_client_state::job_ptr> lost;
-  std::erase_if(state.attempts, [&](auto& entry) {
-    auto& sent = entry.second;
-    if (sent.server != suspect || !sent.request->is_watched ||
-        state.time->now() < sent.sent_at + wait)
-      return false;
-    lost.push_back(sent.request);
-    return true;
-  });
-  for (auto& write : lost)
+  auto is_lost = [&](const server_client_state::attempt& sent) {
+    return sent.server == id && sent.request->expected == job_pace::quick &&
+           state.time->now() >= sent.sent_at + wait;
+  };
+  for (auto& write : take_attempts(state, state.attempts, is_lost))
     write->give_up(fail(errc::in_doubt,
                         "the server stopped responding during the request; "
                         "the write may or may not have been applied"));
 }
 
-void pursue(server_client_ptr self, server_client_state::suspicion& suspect) {
-  auto now = self->state.time->now();
-  if (suspect.replaced_at) {
-    if (now >= *suspect.replaced_at + probe_skew_max)
-      fail_lost_writes(self->state, suspect.server);
-  } else if (now >= suspect.next_probe_at && !suspect.unprobed.empty()) {
-    probe(self, suspect.server, suspect.unprobed.front());
-    suspect.unprobed.pop_front();
-    suspect.next_probe_at = now + probe_next_after;
-  }
+} // namespace
+
+void leave_servers(server_client_ptr self,
+                   const agent::selector_output& output) {
+  for (const auto& id : output.abandoned)
+    if (move_reads(self, id))
+      tick_soon(self);
+  for (const auto& id : output.lost)
+    fail_lost_writes(self->state, id);
 }
 
-span rpc_timeout_of(const server_client_state& state) {
-  return state.limit ? state.limit->timeout.load() : span{};
+std::map<node_id, agent::server_load> server_loads(server_client_state& state) {
+  std::map<node_id, agent::server_load> loads;
+  // Servers without agent tokens are of releases that know no quorum probes.
+  for (const auto& [id, server] : state.servers)
+    loads[id] = {.round_trip = state.carrier->round_trip(server.address),
+                 .has_watches = server.watch_count > 0,
+                 .is_uploading = server.body_bytes >= upload_bytes_min,
+                 .knows_quorum_probe = server.takes_agent_tokens};
+  const auto now = state.time->now();
+  for (const auto& [serial, sent] : state.attempts) {
+    auto& load = loads.at(sent.server);
+    if (sent.request->expected == job_pace::transfer)
+      continue;
+    if (sent.request->changes_nothing &&
+        now - sent.sent_at >
+            quick_read_time + lost_write_round_trips * load.round_trip)
+      load.has_watches = true;
+    else if (!load.oldest_request)
+      load.oldest_request = sent.sent_at;
+  }
+  return loads;
 }
 
 void expire_attempts(server_client_ptr self) {
   auto& state = self->state;
-  auto timeout = rpc_timeout_of(state);
-  if (timeout <= span{} || state.attempts.empty())
+  const auto timeout = state.limit ? state.limit->timeout.load() : span{};
+  if (timeout <= span{})
     return;
-  tick_soon(self);
-  std::vector<server_client_state::job_ptr> expired;
-  std::erase_if(state.attempts, [&](auto& entry) {
-    auto& sent = entry.second;
-    if (!sent.request->may_time_out ||
-        state.time->now() - sent.sent_at < timeout)
-      return false;
-    expired.push_back(sent.request);
-    return true;
-  });
-  std::string cause =
+  auto is_expired = [&](const server_client_state::attempt& sent) {
+    return sent.request->may_time_out &&
+           state.time->now() - sent.sent_at >= timeout;
+  };
+  const std::string cause =
       "the server did not respond within limits.rpc_client_timeout";
-  for (auto& job : expired) {
+  for (auto& job : take_attempts(state, state.attempts, is_expired)) {
     withdraw(self, job->ticket);
     job->give_up(
         job->changes_nothing
@@ -178,23 +128,12 @@ void expire_attempts(server_client_ptr self) {
   }
 }
 
-} // namespace
-
-std::deque<server_client_state::server>::iterator
-find_server(server_client_state& state, const node_id& id) {
-  return std::ranges::find(state.servers, id, &server_client_state::server::id);
-}
-
-span travel_time(server_client_state& state, const node_id& id) {
-  constexpr int round_trips = 3;
-  return round_trips * round_trip_to(state, id);
-}
-
 // Names the lowest address, so that all agents report the same text.
 error unreachable_servers(const server_client_state& state) {
   std::string reason;
-  for (const auto& candidate : state.servers)
-    if (auto failure = state.carrier->last_failure(candidate.address)) {
+  for (const auto& [id, candidate] : state.servers)
+    if (auto failure = state.carrier->last_failure(candidate.address);
+        failure && candidate.is_listed) {
       auto detail = candidate.address + ": " + failure->text;
       reason = reason.empty() ? detail : std::min(reason, detail);
     }
@@ -222,26 +161,39 @@ void hold(server_client_ptr self, const server_client_state::job_ptr& one,
 void hold_refused(server_client_ptr self,
                   const server_client_state::job_ptr& refused, error why) {
   auto& state = self->state;
+  if (refused->requires_current) {
+    ++refused->stale_refusals;
+    state.held.push_back(refused);
+    return tick_soon(self);
+  }
   if (refused->changes_nothing && ++refused->refusals > state.servers.size())
     refused->retry_at = state.time->now() + refused_read_pause;
   hold(self, refused, std::move(why));
 }
 
-void demote(server_client_ptr self, const node_id& id) {
-  auto& servers = self->state.servers;
-  if (servers.empty() || servers.front().id != id)
-    return;
-  servers.push_back(std::move(servers.front()));
-  servers.pop_front();
+read_terms terms_for(server_client_state& state,
+                     server_client_state::job& job) {
+  job.requires_current = state.saved && job.changes_nothing && !job.is_urgent &&
+                         job.expected != job_pace::transfer &&
+                         job.stale_refusals * leader_retry <
+                             agent::server_selector::search_patience &&
+                         state.selector.expects_current(state.time->now());
+  return {state.chosen().tag, job.requires_current};
+}
+
+void on_refusal(server_client_ptr self, const node_id& id, bool is_stale) {
+  auto& state = self->state;
+  if (is_stale)
+    return state.selector.on_not_current(id, state.time->now());
+  state.selector.on_failure(id, false, state.time->now());
+  check_servers(self);
 }
 
 void on_lost_reply(server_client_ptr self,
                    const server_client_state::job_ptr& one, const node_id& id,
                    const caf::error& why) {
-  demote(self, id);
-  if (auto lost = find_server(self->state, id);
-      lost != self->state.servers.end())
-    lost->proven_until = {};
+  self->state.selector.on_failure(id, true, self->state.time->now());
+  self->state.servers.at(id).proven_until = {};
   if (why == caf::sec::runtime_error)
     return one->give_up(fail(errc::unavailable, self->system().render(why)));
   bool never_left = why == caf::sec::cannot_connect_to_node ||
@@ -256,63 +208,44 @@ void on_lost_reply(server_client_ptr self,
                     "request; it may or may not have been applied"));
 }
 
-// Serial number 0 stands for a request that is neither watched nor timed.
 std::uint64_t track_attempt(server_client_ptr self,
                             const server_client_state::job_ptr& request) {
   auto& state = self->state;
-  // Servers without agent tokens are of releases that know no probes.
-  if (!request->is_watched || !state.probes_servers ||
-      !state.servers.front().takes_agent_tokens) {
-    if (!request->may_time_out ||
-        (rpc_timeout_of(state) <= span{} && !request->replay))
-      return 0;
-    request->is_watched = false;
-  }
-  state.attempts.emplace_hint(
-      state.attempts.end(), ++state.attempts_made,
-      server_client_state::attempt{request, state.servers.front().id,
-                                   state.time->now()});
-  tick_soon(self);
+  const bool is_watch = request->expected == job_pace::watch;
+  auto& attempts = is_watch ? state.watches : state.attempts;
+  attempts.emplace_hint(attempts.end(), ++state.attempts_made,
+                        server_client_state::attempt{request,
+                                                     state.selector.chosen(),
+                                                     state.time->now()});
+  auto& server = state.chosen();
+  server.watch_count += is_watch ? 1 : 0;
+  server.body_bytes += is_watch ? 0 : request->body_bytes;
+  if (state.saved && (!is_watch || !state.selector_timer))
+    tick_soon(self);
   return state.attempts_made;
 }
 
-bool settle_attempt(server_client_state& state, std::uint64_t serial) {
-  auto settled = state.attempts.extract(serial);
-  if (!settled)
-    return serial == 0;
-  auto elapsed =
-      std::min(state.time->now() - settled.mapped().sent_at, lost_write_wait);
-  auto usual = state.usual_response_time.value_or(elapsed);
-  constexpr int smoothing = 32;
-  state.usual_response_time =
-      std::min(elapsed, usual + (elapsed - usual) / smoothing);
-  return true;
+void drop_attempt(server_client_state& state, std::uint64_t serial) {
+  if (auto sent = state.attempts.extract(serial))
+    state.servers.at(sent.mapped().server).body_bytes -=
+        sent.mapped().request->body_bytes;
+  else if (auto watch = state.watches.extract(serial))
+    --state.servers.at(watch.mapped().server).watch_count;
 }
 
-void check_attempts(server_client_ptr self) {
-  expire_attempts(self);
-  auto& state = self->state;
-  auto now = state.time->now();
-  auto oldest = std::ranges::find_if(state.attempts, [](auto& entry) {
-    return entry.second.request->is_watched;
-  });
-  if (oldest == state.attempts.end()) {
-    state.suspect.reset();
-    return;
+bool settle_attempt(server_client_state& state, std::uint64_t serial) {
+  if (auto sent = state.attempts.find(serial); sent != state.attempts.end()) {
+    auto elapsed =
+        std::min(state.time->now() - sent->second.sent_at, lost_write_wait);
+    auto usual = state.usual_response_time.value_or(elapsed);
+    constexpr int smoothing = 32;
+    state.usual_response_time =
+        std::min(elapsed, usual + (elapsed - usual) / smoothing);
+  } else if (!state.watches.contains(serial)) {
+    return false;
   }
-  tick_soon(self);
-  auto server = oldest->second.server;
-  auto travel = travel_time(state, server);
-  bool is_late = now >= oldest->second.sent_at + probe_after + travel;
-  if (state.suspect &&
-      (state.suspect->server != server ||
-       (!state.suspect->replaced_at &&
-        now >= state.suspect->probed_at + probe_round_max + travel)))
-    state.suspect.reset();
-  if (state.suspect)
-    pursue(self, *state.suspect);
-  else if (is_late && now >= state.next_suspicion_at)
-    begin_suspicion(self, server);
+  drop_attempt(state, serial);
+  return true;
 }
 
 bool select_transfer_server(server_client_state& state,
@@ -326,14 +259,9 @@ bool select_transfer_server(server_client_state& state,
   auto step = http::parse_transfer_step(header->value);
   if (!step || step->id.empty())
     return false;
-  auto owner = std::ranges::find(state.servers, step->server(),
-                                 &server_client_state::server::id);
   // A cancellation must not return the agent to a server that it has left.
-  if (owner != state.servers.end() &&
-      step->type != http::transfer_step::kind::cancel) {
-    std::rotate(state.servers.begin(), owner, state.servers.end());
-    state.rebalance_due = state.time->now() + rebalance_interval;
-  }
+  if (step->type != http::transfer_step::kind::cancel)
+    state.selector.pin(node_id(step->server()), state.time->now());
   return true;
 }
 

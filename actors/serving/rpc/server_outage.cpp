@@ -26,8 +26,6 @@ constexpr span history_interval_min = std::chrono::milliseconds(500);
 constexpr span history_interval_max = std::chrono::minutes(2);
 constexpr span open_change_interval = std::chrono::seconds(5);
 
-void continue_outage_check(server_client_ptr self);
-
 bool accepts_cluster(server_client_state& state,
                      const agent::cluster_history& seen) {
   auto& cluster = state.outage.cluster;
@@ -74,8 +72,22 @@ void plan_history_check(server_client_ptr self) {
       state.time->remind(self, outage.history_interval, at::renew::value);
 }
 
-void on_server_status(server_client_ptr self, const node_id& id,
-                      modify_index known_index, server_status status) {
+void note_status(server_client_ptr self, const node_id& id,
+                 const server_status& status, instant sent_at) {
+  auto& state = self->state;
+  state.selector.on_status(id, status.level, status.is_current,
+                           state.time->now());
+  auto& contact = state.readers->raft;
+  if (status.is_current && status.level != service_level::none)
+    contact.set_last_contact(std::max(contact.last_contact(), sent_at));
+  run_selector(self);
+  if (status.level != service_level::none && id == state.selector.chosen())
+    resend_held(self);
+}
+
+// A server of a rejected cluster offers nothing.
+void verify_cluster(server_client_ptr self, const node_id& id,
+                    modify_index known_index, server_status& status) {
   auto& state = self->state;
   auto& outage = state.outage;
   const auto& known = outage.cluster.known();
@@ -86,45 +98,50 @@ void on_server_status(server_client_ptr self, const node_id& id,
   if (status.history ? !accepts_cluster(state, *status.history)
                      : outage.cluster.is_rejecting())
     status.level = service_level::none;
-  const auto now = state.time->now();
-  const bool is_best = outage.detector.on_probe(id, status.level, now);
-  auto server = find_server(state, id);
-  if (server != state.servers.end()) {
-    server->proven_until =
-        status.level == service_level::none ? instant{} : now + proof_lifetime;
-    if (is_best)
-      std::rotate(state.servers.begin(), server, state.servers.end());
-  }
+  if (auto server = state.servers.find(id); server != state.servers.end())
+    server->second.proven_until = status.level == service_level::none
+                                      ? instant{}
+                                      : state.time->now() + proof_lifetime;
   plan_history_check(self);
   save_soon(self);
-  continue_outage_check(self);
-  if (is_best)
-    resend_held(self);
 }
 
-void probe_status(server_client_ptr self, const node_id& id) {
+void probe_status(server_client_ptr self, const node_id& id, bool is_ping) {
   auto& state = self->state;
-  const auto known_index = state.outage.cluster.known().applied;
-  auto server = find_server(state, id);
-  if (server == state.servers.end()) {
-    state.outage.detector.on_probe(id, service_level::none, state.time->now());
-    return;
-  }
+  const auto known_index = is_ping ? 0 : state.outage.cluster.known().applied;
   auto receiver = caf::actor_cast<rpc_server_actor>(state.carrier->reach(
-      server->address, rpc_server_name, io::priority::bulk));
+      state.servers.at(id).address, rpc_server_name, io::priority::bulk));
   auto probe = make_status_probe(known_index);
-  set_min_index(probe, state.floor.index());
+  if (!is_ping)
+    set_min_index(probe, state.floor.index());
+  auto done = [=, sent_at = state.time->now()](server_status status) {
+    if (!is_ping)
+      verify_cluster(self, id, known_index, status);
+    note_status(self, id, status, sent_at);
+  };
   request(self, receiver, at::call::value, std::move(probe))
+      .then([=](const remote_reply& reply) { done(read_server_status(reply)); },
+            [=](caf::error&) { done({}); });
+}
+
+void probe_quorum(server_client_ptr self, const node_id& id) {
+  auto& state = self->state;
+  auto gateway = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
+      state.servers.at(id).address, cluster_client_name, io::priority::bulk));
+  auto done = [=](bool is_confirmed) {
+    self->state.selector.on_quorum(id, is_confirmed, self->state.time->now());
+  };
+  request(self, gateway, at::probe::value)
       .then(
-          [=](const remote_reply& reply) {
-            on_server_status(self, id, known_index, read_server_status(reply));
+          [=](const read_index_reply& reply) {
+            done(reply.failure.code == errc::ok);
           },
-          [=](caf::error&) { on_server_status(self, id, known_index, {}); });
+          [=](caf::error&) { done(false); });
 }
 
 void report_outage(server_client_ptr self) {
   auto& outage = self->state.outage;
-  const bool is_down = outage.detector.level() == service_level::none;
+  const bool is_down = self->state.selector.level() == service_level::none;
   if (std::exchange(outage.is_reported, is_down) == is_down ||
       outage.cluster.known().applied == 0)
     return;
@@ -145,7 +162,7 @@ void suspend_futile_syncs(server_client_ptr self) {
   auto& outage = self->state.outage;
   const auto now = self->state.time->now();
   auto& since = outage.leaderless_since;
-  if (outage.detector.level() == service_level::full ||
+  if (self->state.selector.level() == service_level::full ||
       outage.cluster.known().applied == 0)
     since.reset();
   else if (!since)
@@ -158,7 +175,7 @@ void suspend_futile_syncs(server_client_ptr self) {
 void release_parked(server_client_ptr self) {
   auto& state = self->state;
   const auto now = state.time->now();
-  const bool is_over = state.outage.detector.level() != service_level::none;
+  const bool is_over = state.selector.level() != service_level::none;
   std::erase_if(state.outage.parked, [&](const auto& entry) {
     const auto& job = entry.second;
     if (!is_over && now < job->wait_until)
@@ -170,38 +187,21 @@ void release_parked(server_client_ptr self) {
   });
 }
 
-void plan_outage_tick(server_client_ptr self) {
-  if (!std::exchange(self->state.outage.is_ticking, true))
-    self->state.time->remind(self, agent::outage_detector::probe_spacing,
-                             at::expire::value);
-}
-
-void continue_outage_check(server_client_ptr self) {
+void plan_selector_run(server_client_ptr self, std::optional<instant> due) {
   auto& state = self->state;
-  auto& outage = state.outage;
-  agent::outage_detector::surroundings cluster{
-      .agents = state.readers->gossip.lan_members};
-  for (const auto& server : state.servers) {
-    cluster.servers.push_back(server.id);
-    cluster.travel_time =
-        std::max(cluster.travel_time, travel_time(state, server.id));
-  }
-  const auto now = state.time->now();
-  if (!state.servers.empty() || now >= outage.join_deadline)
-    if (auto server = outage.detector.advance(cluster, now))
-      probe_status(self, *server);
-  report_outage(self);
-  suspend_futile_syncs(self);
-  release_parked(self);
-  if (outage.detector.is_active())
-    plan_outage_tick(self);
+  if (auto timer = std::exchange(state.selector_timer, std::nullopt))
+    state.time->cancel(*timer);
+  if (due)
+    state.selector_timer = state.time->remind(
+        self, std::max(*due - state.time->now(), span{}), at::expire::value);
 }
 
 error outage_error(const server_client_state& state) {
   if (state.outage.cluster.is_rejecting())
     return no_reachable_server(
         "the servers are a different cluster than before");
-  return state.servers.empty() ? no_known_server() : unreachable_servers(state);
+  return state.selector.has_servers() ? unreachable_servers(state)
+                                      : no_known_server();
 }
 
 // Returns false if there is nothing for the request.
@@ -224,7 +224,6 @@ bool answer_or_park(server_client_ptr self,
 
 void start_outage_checks(server_client_ptr self) {
   auto& state = self->state;
-  state.outage.detector = agent::outage_detector(state.chance.next());
   state.outage.cluster = {state.saved->history(),
                           state.saved->settings().outage.reject_other_cluster};
   state.outage.join_deadline = state.time->now() + first_join_wait;
@@ -232,26 +231,50 @@ void start_outage_checks(server_client_ptr self) {
   save_soon(self);
 }
 
+void run_selector(server_client_ptr self) {
+  auto& state = self->state;
+  const auto now = state.time->now();
+  if (!state.selector.has_servers() && now < state.outage.join_deadline)
+    return plan_selector_run(self, state.outage.join_deadline);
+  const auto former = state.selector.chosen();
+  state.selector.set_agents(state.readers->gossip.lan_members);
+  const auto output = state.selector.advance(server_loads(state), now);
+  plan_selector_run(self, output.next);
+  for (const auto& [id, kind] : output.probes)
+    if (kind == agent::probe_kind::quorum)
+      probe_quorum(self, id);
+    else
+      probe_status(self, id, kind == agent::probe_kind::ping);
+  if (std::ranges::count(output.abandoned, former) > 0)
+    log::info("agent.client: switching servers, because the current one does "
+              "not respond, is behind or has no leader: from={} to={}",
+              state.servers.at(former).address, state.chosen().address);
+  leave_servers(self, output);
+  report_outage(self);
+  suspend_futile_syncs(self);
+  release_parked(self);
+}
+
 void check_servers(server_client_ptr self, bool is_news) {
   auto& state = self->state;
-  auto& detector = state.outage.detector;
-  if (!state.saved || (detector.is_active() && !is_news))
+  if (!state.saved || (state.selector.suspects_outage() && !is_news))
     return;
-  detector.suspect(state.time->now());
-  continue_outage_check(self);
+  state.selector.suspect_outage(state.time->now(), is_news);
+  run_selector(self);
 }
 
 void check_new_servers(server_client_ptr self) {
   auto& state = self->state;
   if (!state.saved)
     return;
-  state.outage.detector.on_new_servers(state.time->now());
-  // A join announces the servers one by one, and each may come first for a
+  const auto now = state.time->now();
+  state.selector.suspect_outage(now, true);
+  // A join announces the servers one by one, and each may be chosen for a
   // moment. Probing at once would open a connection to most of them.
-  if (state.outage.detector.level() == service_level::full)
-    plan_outage_tick(self);
-  else
-    continue_outage_check(self);
+  if (state.selector.level() != service_level::full)
+    return run_selector(self);
+  state.outage.has_unprobed_servers = true;
+  plan_selector_run(self, now + agent::server_selector::probe_spacing);
 }
 
 void on_history_due(server_client_ptr self) {
@@ -259,35 +282,29 @@ void on_history_due(server_client_ptr self) {
   check_servers(self);
 }
 
-void on_outage_tick(server_client_ptr self) {
-  self->state.outage.is_ticking = false;
-  continue_outage_check(self);
-}
-
 bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
   auto& state = self->state;
   auto& outage = state.outage;
   const auto now = state.time->now();
   // The probe of `check_new_servers` precedes the first request.
-  if (outage.detector.is_active() &&
-      outage.detector.level() == service_level::full)
-    continue_outage_check(self);
-  const bool is_unproven = !state.servers.empty() &&
+  if (std::exchange(outage.has_unprobed_servers, false))
+    run_selector(self);
+  const bool is_unproven = state.selector.has_servers() &&
                            outage.cluster.needs_proof() &&
-                           now >= state.servers.front().proven_until;
-  if (state.servers.empty() || is_unproven)
-    check_servers(self, outage.detector.level() != service_level::none);
-  const bool is_down = outage.detector.level() == service_level::none;
+                           now >= state.chosen().proven_until;
+  if (!state.selector.has_servers() || is_unproven)
+    check_servers(self, state.selector.level() != service_level::none);
+  const bool is_down = state.selector.level() == service_level::none;
   if (is_down && job->replay && answer_or_park(self, job))
     return true;
   // Requests wait out a short outage, such as the restart of a single server.
   if (is_down && (outage.cluster.is_rejecting() ||
-                  (job->fails_early && now >= outage.detector.outage_start() +
-                                                  state.leader_wait))) {
+                  (job->fails_early &&
+                   now >= state.selector.outage_start() + state.leader_wait))) {
     job->give_up(outage_error(state));
     return true;
   }
-  const bool awaits_verdict = state.servers.empty() && !is_down &&
+  const bool awaits_verdict = !state.selector.has_servers() && !is_down &&
                               job->replay &&
                               state.saved->index_of(*job->saved, now);
   if (is_unproven || awaits_verdict)
@@ -305,17 +322,16 @@ void rescue_slow_requests(server_client_ptr self) {
     if (sent.request->replay && sent.request->saved->index == 0)
       slow.push_back(serial);
   }
-  if (!state.attempts.empty())
-    tick_soon(self);
   if (!slow.empty() && now >= state.outage.next_slow_check) {
     state.outage.next_slow_check = now + slow_request_time;
     check_servers(self);
   }
-  if (state.outage.detector.level() == service_level::full)
+  if (state.selector.level() == service_level::full)
     return;
   for (auto serial : slow)
-    if (state.attempts.at(serial).request->replay())
-      state.attempts.erase(serial);
+    if (auto sent = state.attempts.find(serial);
+        sent != state.attempts.end() && sent->second.request->replay())
+      drop_attempt(state, serial);
 }
 
 } // namespace praetor::actors

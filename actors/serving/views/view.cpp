@@ -56,7 +56,11 @@ bool agent_view::is_subscribed() const {
 }
 
 span agent_view::age(instant now) const {
-  return is_subscribed() ? span{} : std::max(now - confirmed_at_, span{});
+  if (!is_subscribed())
+    return std::max(now - confirmed_at_, span{});
+  const auto& contact = context_.settings.last_contact;
+  auto silence = now - std::max(confirmed_at_, contact ? contact() : now);
+  return silence > view_silence_max ? silence : span{};
 }
 
 span agent_view::poll_interval() const {
@@ -206,7 +210,7 @@ void agent_view::start_fetch(modify_index index, span wait,
     index = 0;
     wait = {};
   }
-  constexpr std::size_t added_headers = 5; // here and in `server_client`
+  constexpr std::size_t added_headers = 6; // here and in `server_client`
   remote_request request;
   request.headers.reserve(query_.request.headers.size() + added_headers);
   request = query_.request;
@@ -240,7 +244,7 @@ void agent_view::start_fetch(modify_index index, span wait,
 
 void agent_view::end_fetch(instant now) {
   if (is_subscribed())
-    confirmed_at_ = now;
+    confirmed_at_ = now - age(now);
   fetch_.reset();
   is_renewed_ = false;
   can_subscribe_ = false;
@@ -459,7 +463,8 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
       }
   snapshot_ = std::move(reply);
   confirmed_at_ = now;
-  if (snapshot_.source && !snapshot_.source->leader_known)
+  if (snapshot_.source && (!snapshot_.source->leader_known ||
+                           snapshot_.source->last_contact_ms >= 1000))
     confirmed_at_ -= std::chrono::milliseconds(
         std::min<std::uint64_t>(snapshot_.source->last_contact_ms, UINT32_MAX));
   can_subscribe_ = query_.mode == view_mode::subscribed && snapshot_.index > 0;

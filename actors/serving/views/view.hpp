@@ -29,6 +29,9 @@ inline constexpr span stale_fallback_delay = std::chrono::seconds(1);
 /// the client hears of a revoked token or a server without a leader.
 inline constexpr span shared_fetch_renewal = std::chrono::seconds(1);
 
+/// A subscribed view has an age once no server has been current for this long.
+inline constexpr span view_silence_max = std::chrono::seconds(3);
+
 struct view_settings {
   std::size_t bytes_max = std::size_t{64} << 20;
   /// For the records, which views share and `bytes_max` does not include.
@@ -38,6 +41,9 @@ struct view_settings {
   span token_ttl = std::chrono::seconds(30);
   bool denies_when_down = false; // acl.down_policy is "deny"
   response_budget budget;
+  /// When a server was last known to be current. Empty on a server, which does
+  /// not probe other datacenters.
+  std::function<instant()> last_contact = {};
 };
 
 /// The response for one client.

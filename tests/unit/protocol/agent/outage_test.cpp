@@ -1,5 +1,4 @@
 #include "protocol/agent/cluster_history.hpp"
-#include "protocol/agent/outage_detector.hpp"
 #include "protocol/agent/write_budget.hpp"
 
 #include <doctest/doctest.h>
@@ -57,56 +56,6 @@ TEST_CASE("an accepted change stays open until the former cluster returns") {
   CHECK(memory.has_open_change());
   CHECK(memory.observe(original()) == cluster_verdict::replaced);
   CHECK(!memory.has_open_change());
-}
-
-struct probing {
-  outage_detector detector;
-  outage_detector::surroundings cluster{{"a", "b", "c"}};
-  instant now{};
-
-  /// Returns the number of probes. Only the server "b" may respond.
-  int pass(span time, std::optional<service_level> response) {
-    int probes = 0;
-    for (auto end = now + time; now < end; now += 100ms)
-      if (auto server = detector.advance(cluster, now)) {
-        ++probes;
-        if (response && server == "b")
-          detector.on_probe(*server, *response, now);
-      }
-    return probes;
-  }
-};
-
-TEST_CASE_FIXTURE(probing, "one silent server is no outage") {
-  CHECK(pass(5s, {}) == 0);
-  detector.suspect(now);
-  CHECK(pass(5s, service_level::full) == 2);
-  CHECK(detector.level() == service_level::full);
-  CHECK(!detector.is_active());
-}
-
-TEST_CASE_FIXTURE(probing, "silent servers are an outage, until one responds") {
-  detector.suspect(now);
-  CHECK(pass(1s, {}) == 3);
-  CHECK(detector.level() == service_level::none);
-  CHECK(pass(5s, {}) == 0);
-  CHECK(detector.on_probe("c", service_level::full, now));
-  CHECK(detector.level() == service_level::full);
-}
-
-TEST_CASE_FIXTURE(probing, "a server without a leader is never an outage") {
-  detector.suspect(now);
-  pass(1s, service_level::stale_reads);
-  for (int step = 0; step < 100; ++step) {
-    pass(100ms, service_level::stale_reads);
-    REQUIRE(detector.level() == service_level::stale_reads);
-  }
-}
-
-TEST_CASE_FIXTURE(probing, "a large fleet probes less often") {
-  cluster = {.servers = {"b"}, .agents = 5000};
-  detector.suspect(now);
-  CHECK(pass(60s, service_level::none) < 25);
 }
 
 TEST_CASE("even urgent writes stay within the average rate") {

@@ -1,6 +1,7 @@
 // A client agent leaves a server that does not respond, if another one does.
 
 #include "actors/raft/leader_requests.hpp"
+#include "actors/serving/outage/status_probe.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 
 #include "tests/support/actor_world.hpp"
@@ -18,16 +19,29 @@ struct fake_server {
   bool returns_withdrawn = false;
   int requests = 0;
   int probes = 0;
+  int status_probes = 0;
+  bool is_current = true;
+  server_tag tag{};
+  std::string last_target;
   caf::typed_response_promise<remote_reply> held;
   caf::actor actor;
 
   caf::message_handler handlers(caf::event_based_actor* self) {
     return {
-        [=, this](at::call, const remote_request&) {
+        [=, this](at::call, const remote_request& request) {
+          auto promise = self->make_response_promise<remote_reply>();
+          if (known_index_in(request)) {
+            ++status_probes;
+            promise.deliver(
+                to_reply({agent::service_level::full, {}, is_current}));
+            return promise;
+          }
           ++requests;
-          held = self->make_response_promise<remote_reply>();
-          auto promise = held;
-          if (responds)
+          last_target = request.target;
+          held = promise;
+          if (!is_current && requires_current(request, tag))
+            held.deliver(reply(no_leader()));
+          else if (responds)
             held.deliver(reply({errc::ok, {}}));
           return promise;
         },
@@ -56,9 +70,11 @@ struct fake_server {
 struct fake_servers final : io::carrier {
   std::map<std::string, fake_server> by_address;
   span distance{};
+  bool uses_control_lane = false;
 
   caf::actor reach(const std::string& address, caf::atom_value /*name*/,
-                   io::priority /*lane*/) override {
+                   io::priority lane) override {
+    uses_control_lane |= lane == io::priority::control;
     return by_address.at(address).actor;
   }
   void offer(caf::atom_value /*name*/, caf::actor /*actor*/) override {}
@@ -88,11 +104,14 @@ struct failover_fixture {
       auto& record = known.servers.emplace_back();
       record.id = record.address = name;
       record.takes_agent_tokens = true;
+      record.name = name;
+      server.tag = tag_of_server(name, "");
     }
     auto parts = std::make_shared<server_client_parts>();
     parts->readers = std::make_shared<shared_state>();
     parts->time = &world.time;
     parts->carrier = &servers;
+    parts->saved = std::make_shared<saved_answers>(saved_answer_settings());
     gateway = world.spawn(server_client, std::move(parts));
     world.tell(gateway, at::update::value, known);
     call("PUT");
@@ -190,12 +209,80 @@ TEST_CASE_FIXTURE(failover_fixture,
   CHECK(write->value);
 }
 
-TEST_CASE_FIXTURE(failover_fixture, "a blocking query causes no probe") {
-  auto query = call("GET", "/v1/kv/a?index=5");
+TEST_CASE_FIXTURE(failover_fixture,
+                  "a blocking query stays while its server "
+                  "is current, and then moves with its wait") {
+  auto query = call("GET", "/v1/kv/a?wait=2m&index=5");
   world.pass(1min);
   CHECK(query->pending());
   CHECK(current->probes == 0);
-  CHECK(world.time.timers() == 0);
+  CHECK(elsewhere(&fake_server::status_probes) == 0);
+  current->is_current = false;
+  world.pass(500ms);
+  CHECK(response_of(query).status == 200);
+  CHECK(std::ranges::any_of(servers.by_address, [](const auto& entry) {
+    const auto& target = entry.second.last_target;
+    return target.starts_with("/v1/kv/a?wait=59") &&
+           target.ends_with("ms&index=5");
+  }));
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "a canceled query does not move") {
+  auto query = call("GET", "/v1/kv/a?index=5");
+  world.tell(gateway, at::unwatch::value, std::uint64_t{9});
+  current->is_current = false;
+  world.pass(1s);
+  CHECK_FALSE(query->pending());
+  CHECK(elsewhere(&fake_server::requests) == 0);
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "a read gets a current server if there is "
+                                    "one, and otherwise any") {
+  current->responds = true;
+  current->is_current = false;
+  int moved = 1;
+  SUBCASE("one is behind") {}
+  SUBCASE("all are behind") {
+    moved = 0;
+    for (auto& [name, server] : servers.by_address)
+      server.is_current = false;
+  }
+  auto read = call("GET", "/v1/kv/a?stale");
+  world.pass(300ms);
+  CHECK(response_of(read).status == 200);
+  CHECK(elsewhere(&fake_server::requests) == moved);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "a write stays at a server that is only behind") {
+  current->confirms_leader = true;
+  current->is_current = false;
+  auto write = call("PUT");
+  world.pass(5s);
+  CHECK(write->pending());
+  CHECK(response_of(call("PUT")).status == 200);
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "a renewal bypasses large writes") {
+  call("PUT", "/v1/session/renew/1");
+  CHECK_FALSE(servers.uses_control_lane);
+  world.ask<remote_reply>(
+      gateway, at::call::value,
+      remote_request{
+          1, "web1", "PUT", "/v1/kv/a", {}, std::string(99999, 'x')});
+  call("PUT", "/v1/session/renew/1");
+  CHECK(servers.uses_control_lane);
+}
+
+TEST_CASE("the terms of a DNS query hold only at the server that they name") {
+  remote_question question;
+  set_terms(question, {tag_of_server("a", "dc1"), true});
+  auto relayed = question.rules;
+  CHECK_FALSE(take_terms(relayed, tag_of_server("a", "dc2")));
+  CHECK(take_terms(question.rules, tag_of_server("a", "dc1"))
+            .value_or(read_terms{})
+            .requires_current);
+  CHECK(question.rules.service_ttl.empty());
 }
 
 TEST_CASE_FIXTURE(failover_fixture, "only identical reads share an RPC") {
@@ -276,7 +363,7 @@ TEST_CASE("an agent that joins contacts only one of the servers") {
   }
   world.pass(1s);
   CHECK(std::ranges::count_if(servers.by_address, [](const auto& entry) {
-          return entry.second.requests > 0;
+          return entry.second.status_probes > 0;
         }) == 1);
 }
 
