@@ -136,6 +136,7 @@ void network::mend(std::size_t from, std::size_t to) {
 }
 
 void network::mend_all() {
+  behind_small_mtu.reset();
   for (auto& one : paths_) {
     one.is_cut = false;
     one.clogged_until = {};
@@ -280,7 +281,10 @@ void network::send(letter&& one, io::priority by,
       pass({one.from.server, one.to,
             is_asked ? traffic_of(content) : traffic::forward, &content},
            by, one.kind == io::frame_kind::message);
-  if (!when)
+  constexpr std::size_t small_mtu = 1400;
+  if (!when ||
+      (one.bytes.size() > small_mtu &&
+       (behind_small_mtu == one.from.server || behind_small_mtu == one.to)))
     return lose(one);
   note(one, 's');
   if (again)

@@ -82,6 +82,8 @@ public:
 
   weather sky;
   std::vector<weather_rule> rules; // a later one counts more
+  /// Large messages to and from this node are lost, until `mend_all`.
+  std::optional<std::size_t> behind_small_mtu;
 
   std::uint64_t seed() const { return seed_; }
   caf::actor_system& system() { return system_; }

@@ -52,6 +52,29 @@ std::string token_body(const std::string& secret, const std::string& links) {
                      accessor_of(secret), secret, links);
 }
 
+// The setting that a request orders, if any.
+std::optional<order_book::order> order_in(const std::string& path,
+                                          const std::string& body) {
+  auto after = [&](std::string_view field, char end) {
+    const auto begin = body.find(field) + field.size();
+    return body.substr(begin, body.find(end, begin) - begin);
+  };
+  const auto last_segment = path.substr(path.rfind('/') + 1);
+  if (path.starts_with("kv/config/"))
+    return {{"config/" + last_segment, body}};
+  if (path.starts_with("acl/templated-policy/") ||
+      path.starts_with("acl/token/"))
+    return {{last_segment, names_in(body)}};
+  if (path.starts_with("acl/")) // the first field identifies the record
+    return {{after(R"(": ")", '"'), names_in(body.substr(body.find(',')))}};
+  if (!path.starts_with("config"))
+    return std::nullopt;
+  if (body.find("service-defaults") == std::string::npos)
+    return {{"zones", body.empty() ? "" : "on"}};
+  const auto percent = after(R"(Percent": )", '}');
+  return {{"floor", percent == "0" ? "" : percent}};
+}
+
 } // namespace
 
 void administrator::send(const char* method, const std::string& path,
@@ -61,10 +84,17 @@ void administrator::send(const char* method, const std::string& path,
   auto server = site_.rng.below(site_.cluster.size());
   if (!site_.cluster.at(server).is_up())
     server = site_.cluster.leader().value_or(server);
+  std::optional<std::size_t> number;
+  if (auto wanted = order_in(path, body))
+    number = site_.orders.open(*std::move(wanted), site_.now());
   send_http(site_.cluster, server,
             {method, "/v1/" + path, secret_of(account::root), body},
-            [this, done](const http_response& response) {
+            [this, done, number](const http_response& response) {
               --pending_;
+              if (number)
+                if (auto wrong = site_.orders.close(*number, response.status,
+                                                    site_.past))
+                  site_.note("no invention", *wrong);
               if (done)
                 done(response);
             });

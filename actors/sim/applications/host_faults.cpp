@@ -36,8 +36,7 @@ void slow_down(world& cluster, prng& rng) {
   }
 }
 
-// One kind of a node's messages is lost, as behind a firewall or a path with a
-// small MTU.
+// One kind of a node's messages is lost, as behind a firewall.
 void drop_traffic(world& cluster, prng& rng) {
   message_filter filter;
   filter.kind =
@@ -51,9 +50,39 @@ void drop_traffic(world& cluster, prng& rng) {
                      [&cluster] { cluster.net().rules.clear(); });
 }
 
+// A server loses its large messages, or a part of all.
+void degrade_links(world& cluster, prng& rng) {
+  const auto server = rng.below(cluster.size());
+  auto& net = cluster.net();
+  if (const auto loss = 100 * rng.below(4); loss == 0)
+    net.behind_small_mtu = server;
+  else
+    for (auto way : {message_filter{.from = server}, {.to = server}})
+      net.rules.push_back(
+          {way, std::nullopt, [loss](weather& sky) { sky.drop = loss; }});
+  cluster.time.after(draw_duration(rng), [&net] {
+    net.behind_small_mtu.reset();
+    net.rules.clear();
+  });
+}
+
+void stutter(world& cluster, prng& rng) {
+  auto& server = cluster.at(rng.below(cluster.size()));
+  for (auto second = rng.below(10) + 1; second-- > 0;) {
+    cluster.time.after(second * 1s, [&server] {
+      if (server.is_up() && !server.is_paused())
+        server.pause();
+    });
+    cluster.time.after(second * 1s + 900ms, [&server] {
+      if (server.is_paused())
+        server.resume();
+    });
+  }
+}
+
 void hang_disk(world& cluster, prng& rng) {
   auto& server = cluster.at(rng.below(cluster.size()));
-  server.pace = {2s, 8s};
+  server.pace = rng.below(2) == 0 ? disk_pace{2s, 8s} : disk_pace{300ms, 2s};
   cluster.time.after(draw_duration(rng), [&server] { server.pace = {}; });
 }
 
@@ -82,6 +111,8 @@ std::vector<storm_event> host_faults(site& where) {
        }},
       {"slow_host", [&](prng& rng) { slow_down(cluster, rng); }},
       {"half_connected", [&](prng& rng) { drop_traffic(cluster, rng); }},
+      {"bad_links", [&](prng& rng) { degrade_links(cluster, rng); }},
+      {"stutter", [&](prng& rng) { stutter(cluster, rng); }, true},
       {"hung_disk", [&](prng& rng) { hang_disk(cluster, rng); }},
       {"restart_agent",
        [&](prng& rng) {

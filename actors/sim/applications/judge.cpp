@@ -8,9 +8,6 @@ namespace {
 // The manual says that an age omits about 3 s, in which an agent notices a
 // silent server. The header is also rounded to seconds.
 constexpr span unreported_age_max = 5s;
-constexpr span server_lag_max = 2s;
-// A subscription on a broken or slow link has failed by then.
-constexpr span silence_max = 10s;
 
 revision_pair later_of(revision_pair first, revision_pair second) {
   return {std::max(first.data, second.data),
@@ -142,21 +139,14 @@ void judge::blame(const sent_lookup& request, const answer& received,
     site_.note("no invention", wrong);
   } else if (!holds_from(admitted)) {
     wrong.rule = "an answer is older than its headers admit";
-    if (is_stale && last_lag_ >= time)
-      wrong.cause = "lagging_server";
-    else if (is_view && (last_paused_[query.host] >= time ||
-                         holds_from({past.data.at(time - silence_max),
-                                     past.rights.at(time - silence_max)})))
-      wrong.cause = "silent_view";
     site_.note("no invention", wrong);
   } else if (!holds_from(later_of(admitted, {.rights = request.seen.rights}))) {
     wrong.rule = "an agent serves rights that it has seen change";
     if (is_view)
       wrong.cause = "outdated_view";
-    else if (is_saved_dns)
-      wrong.cause = "dns_keeps_rights";
-    else if (is_stale && !received.is_saved && last_behind_ >= request.sent)
-      wrong.cause = "lagging_server";
+    else if (is_stale && !received.is_saved && last_behind_ >= request.sent &&
+             query.token.front() == secret_of(account::batch).front())
+      wrong.cause = "behind_own_write";
     site_.note("permissions", wrong);
   } else {
     wrong.rule = "an answer is older than an earlier one of its host";
@@ -197,17 +187,10 @@ void judge::on_write(const sent_lookup& request) {
 }
 
 void judge::observe_nodes() {
-  for (const auto& [host, condition] : site_.model.hosts)
-    if (site_.cluster.agent_at(host).is_paused())
-      last_paused_[host] = site_.now();
   for (std::size_t server = 0; server < site_.cluster.size(); ++server)
-    if (auto state = site_.cluster.at(server).newest()) {
-      auto lag = site_.past.lag_of(state->applied, site_.now());
-      if (lag > span{})
-        last_behind_ = site_.now();
-      if (lag > server_lag_max)
-        last_lag_ = site_.now();
-    }
+    if (auto state = site_.cluster.at(server).newest();
+        state && site_.past.lag_of(state->applied, site_.now()) > span{})
+      last_behind_ = site_.now();
 }
 
 } // namespace praetor::actors::sim::apps

@@ -70,9 +70,7 @@ private:
   std::map<std::size_t, host_memory> hosts_;
   /// DNS does not mark a saved answer, but it repeats an earlier one.
   std::map<std::string, std::vector<picture>> dns_answers_;
-  std::map<std::size_t, instant> last_paused_; // by host
   instant last_behind_{}; // when a running server last lacked an entry
-  instant last_lag_{};    // when one had lacked an entry for seconds
 };
 
 } // namespace praetor::actors::sim::apps

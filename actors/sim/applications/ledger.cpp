@@ -66,7 +66,43 @@ token_rights copy_rights(const storage::acl_table& acl) {
   return rights;
 }
 
+// The servers create a few records by themselves, which name nothing.
+stored_settings copy_acl_settings(const storage::acl_table& acl) {
+  stored_settings settings;
+  auto links_of = [&](const model::acl_grants& links) {
+    std::string text;
+    for (const auto& id : links.policies)
+      if (auto policy = acl.policy(id))
+        text += '"' + policy->name;
+    for (const auto& link : links.templates)
+      text += '"' + link.name;
+    return text;
+  };
+  for (const auto& policy : acl.policies().values(""))
+    settings[policy == acl.custom_template("app") ? "app" : policy->name] =
+        names_in(policy->rules);
+  for (const auto& role : acl.roles().values(""))
+    settings[role->name] = names_in(links_of(role->grants));
+  for (const auto& token : acl.tokens().values("")) {
+    auto text = links_of(token->grants);
+    for (const auto& id : token->roles)
+      if (auto role = acl.role(id))
+        text += '"' + role->name;
+    settings[token->accessor] = names_in(text);
+  }
+  return settings;
+}
+
 } // namespace
+
+std::string names_in(std::string_view text) {
+  std::string names;
+  for (const std::string name : {web, database, job, shop, "first", "second",
+                                 "common", "register", "readers", "app"})
+    if (text.find('"' + name) != std::string_view::npos)
+      names += name + ' ';
+  return names;
+}
 
 bool ledger::record(instant now, const storage::state& state) {
   const bool is_new_log = state.applied <= commit_times_.size();
@@ -86,9 +122,20 @@ bool ledger::record(instant now, const storage::state& state) {
                           state.catalog.services_changed(),
                           state.catalog.checks_changed()});
   if (std::exchange(acl_changed_, state.acl.changed()) != state.acl.changed() ||
-      is_restored)
+      is_restored) {
     rights.append(now, copy_rights(state.acl));
-  return data.append(now, copy_data(state));
+    acl_settings_ = copy_acl_settings(state.acl);
+  }
+  const bool has_changed = data.append(now, copy_data(state));
+  const auto& stored = data.latest();
+  auto current = acl_settings_;
+  current.insert(stored.keys.begin(), stored.keys.end());
+  if (stored.floor_percent > 0)
+    current["floor"] = std::to_string(stored.floor_percent);
+  if (stored.prefers_zone)
+    current["zones"] = "on";
+  settings.append(now, std::move(current));
+  return has_changed;
 }
 
 span ledger::lag_of(modify_index applied, instant now) const {

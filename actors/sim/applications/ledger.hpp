@@ -36,10 +36,19 @@ private:
   std::vector<instant> ends_;
 };
 
+/// What the operator controls, by key, by the name or accessor of an ACL
+/// record, and as "floor" and "zones".
+using stored_settings = std::map<std::string, std::string>;
+
+/// The setting of an ACL record: the services and other records that this text
+/// names after a quotation mark.
+std::string names_in(std::string_view text);
+
 class ledger {
 public:
   revisions<stored_data> data;
   revisions<token_rights> rights;
+  revisions<stored_settings> settings;
   std::size_t restores = 0;    // also counts the losses of all servers
   modify_index lost_index = 0; // the highest one of servers that were lost
 
@@ -57,6 +66,7 @@ private:
   std::set<modify_index> catalog_writes_;
   modify_index restored_ = 0;
   modify_index acl_changed_ = 0;
+  stored_settings acl_settings_;
 };
 
 } // namespace praetor::actors::sim::apps

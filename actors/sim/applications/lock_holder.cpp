@@ -22,8 +22,7 @@ void lock_holder::write(const std::string& target, const std::string& body,
                 session_.clear();
               if (site_.now() - sent.sent >= request.timeout &&
                   !site_.cluster.agent_at(host_).is_paused())
-                site_.note("progress",
-                           {"a write got no response", target, "hung_write"});
+                site_.note("progress", {"a write got no response", target});
               end_round(false);
             });
 }

@@ -4,6 +4,7 @@
 
 #include "actors/sim/applications/ledger.hpp"
 #include "actors/sim/applications/model.hpp"
+#include "actors/sim/applications/orders.hpp"
 #include "actors/sim/applications/report.hpp"
 #include "actors/sim/applications/wire.hpp"
 #include "actors/sim/faults/faults.hpp"
@@ -37,6 +38,7 @@ struct site {
   prng rng; // events use the storm's generator instead
   ledger past = {};
   world_model model = {};
+  order_book orders = {};
   caller_report report = {};
   /// The crashes of each client agent, without its orderly stops.
   std::map<std::size_t, std::size_t> crashes = {};

@@ -52,8 +52,13 @@ struct week::parts {
 void week::parts::on_entry() {
   auto& past = where.past;
   const auto restores = past.restores;
+  const auto settings = past.settings.size();
   const bool has_changed =
       past.record(where.now(), where.cluster.checks().reference());
+  if (past.restores == restores && past.settings.size() > settings)
+    if (auto wrong = where.orders.check_change(past.settings[settings - 1],
+                                               past.settings.latest()))
+      where.note("no invention", *wrong);
   if (past.restores != restores) {
     for (auto& [key, running] : where.model.processes)
       running.has_restored_tag = true;
