@@ -335,7 +335,7 @@ agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   return reply;
 }
 
-void on_alias_pause_end(agent_ptr self, std::uint64_t ticket) {
+void on_pause_end(agent_ptr self, std::uint64_t ticket) {
   if (self->state.core.on_pause_end(ticket))
     carry_out(self);
 }
@@ -483,9 +483,7 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
         self->state.core.save_expiries();
         carry_out(self);
       },
-      [=](at::expire, std::uint64_t ticket) {
-        on_alias_pause_end(self, ticket);
-      },
+      [=](at::expire, std::uint64_t ticket) { on_pause_end(self, ticket); },
       [=](at::timeout, std::uint64_t ticket) {
         on_service_query_timeout(self->state, ticket);
       },

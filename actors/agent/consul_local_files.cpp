@@ -160,6 +160,7 @@ result<model::kept_local> consul_local_files::load() {
       ttl_states_[id] = {id, check.status, check.output,
                          local->expiries.by_check[id] / std::milli::den};
   local->results = local_files(disk_, data_dir_).load_results();
+  local->unsynced_tags = local_files(disk_, data_dir_).load_unsynced_tags();
   return local;
 }
 
@@ -222,6 +223,10 @@ status consul_local_files::save(const model::kept_expiries& expiries) {
       return ok;
   }
   return {};
+}
+
+status consul_local_files::mark_tags(const std::string& id, bool is_unsynced) {
+  return local_files(disk_, data_dir_).mark_tags(id, is_unsynced);
 }
 
 status consul_local_files::remove_service(const std::string& id) {

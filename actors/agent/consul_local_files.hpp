@@ -30,6 +30,7 @@ public:
   status save(const model::kept_check& check) override;
   status save(const model::kept_expiries& expiries) override;
   status save(const model::saved_results& results) override;
+  status mark_tags(const std::string& id, bool is_unsynced) override;
   status remove_service(const std::string& id) override;
   status remove_check(const std::string& id) override;
 

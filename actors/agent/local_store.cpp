@@ -29,6 +29,7 @@ constexpr std::string_view aside_suffix = ".new";
 
 constexpr const char* expiries_name = "expiries";
 constexpr const char* results_name = "check-results";
+constexpr const char* tag_marks_directory = "/unsynced-tags";
 
 // ASCII alone, whatever the locale says.
 bool is_plain(char c) {
@@ -38,6 +39,9 @@ bool is_plain(char c) {
 
 const std::string& id_of(const model::service_definition& what) {
   return what.service.id;
+}
+std::string_view id_of(const std::string& id) {
+  return id;
 }
 const std::string& id_of(const model::kept_check& what) {
   return what.definition.id;
@@ -138,7 +142,31 @@ result<model::kept_local> local_files::load() {
                "error=\"{}\"",
                directory_, expiries_name, expiries.failure().text);
   found.results = load_results();
+  found.unsynced_tags = load_unsynced_tags();
   return found;
+}
+
+std::vector<std::string> local_files::load_unsynced_tags() {
+  const auto directory = directory_ + tag_marks_directory;
+  std::vector<std::string> ids;
+  // Creating the directory would fail on a full disk.
+  if (auto names = disk_->list(directory);
+      !names && names.failure().code == errc::not_found)
+    return ids;
+  auto decode = [](std::string_view id) -> result<std::string> {
+    if (id.empty())
+      return fail(errc::corrupt, "the file has no service ID");
+    return std::string(id);
+  };
+  if (auto ok = load_each(directory, decode, ids); !ok)
+    process_jobs().fail(state_files_job, ok.failure().text);
+  return ids;
+}
+
+status local_files::mark_tags(const std::string& id, bool is_unsynced) {
+  const auto directory = directory_ + tag_marks_directory;
+  return is_unsynced ? write(directory, local_file_name(id), id)
+                     : remove(directory, id);
 }
 
 std::optional<model::saved_results> local_files::load_results() {
@@ -223,6 +251,9 @@ local_store(local_store_ptr self, std::shared_ptr<local_persistence> files) {
       },
       [=](at::save, const model::saved_results& results) {
         return fault_of(on->save(results));
+      },
+      [=](at::sync, const std::string& id, bool is_unsynced) {
+        return fault_of(on->mark_tags(id, is_unsynced));
       },
       [=](at::remove, at::service, const std::string& id) {
         return fault_of(on->remove_service(id));

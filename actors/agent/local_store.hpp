@@ -3,7 +3,8 @@
 // The files of what an agent was told over its API: one for each service in
 // DIRECTORY/services and for each check in DIRECTORY/checks, one for all TTL
 // checks, DIRECTORY/expiries, and one for the latest results of checks,
-// DIRECTORY/check-results. A file is
+// DIRECTORY/check-results. DIRECTORY/unsynced-tags has one with the ID of each
+// service whose tags no server has acknowledged. A file is
 //
 //     u32   0x434c5250, in the file `PRLC`
 //     ...   the service or check (protocol/model/local_codec.hpp)
@@ -38,6 +39,7 @@ public:
   virtual status save(const model::kept_check& check) = 0;
   virtual status save(const model::kept_expiries& expiries) = 0;
   virtual status save(const model::saved_results& results) = 0;
+  virtual status mark_tags(const std::string& id, bool is_unsynced) = 0;
   /// No error when there is no such file.
   virtual status remove_service(const std::string& id) = 0;
   virtual status remove_check(const std::string& id) = 0;
@@ -53,6 +55,8 @@ public:
   status save(const model::kept_expiries& what) override;
   status save(const model::saved_results& results) override;
   std::optional<model::saved_results> load_results();
+  status mark_tags(const std::string& id, bool is_unsynced) override;
+  std::vector<std::string> load_unsynced_tags();
   status remove_service(const std::string& id) override;
   status remove_check(const std::string& id) override;
 

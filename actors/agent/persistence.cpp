@@ -17,6 +17,9 @@ struct file_writer {
   void operator()(const agent::no_check& gone) const {
     ask(at::remove::value, at::check::value, gone.id);
   }
+  void operator()(const agent::tag_mark& mark) const {
+    ask(at::sync::value, mark.id, mark.is_unsynced);
+  }
   template <class Record>
   void operator()(const Record& kept) const {
     ask(at::save::value, kept);

@@ -7,6 +7,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/submit.hpp"
+#include "protocol/base/errors.hpp"
 #include "protocol/base/stagger.hpp"
 #include "protocol/gossip/duplicates.hpp"
 #include "protocol/gossip/member_incidents.hpp"
@@ -15,6 +16,8 @@
 
 namespace praetor::actors {
 namespace {
+
+using agent::sync_outcome;
 
 const char* blocked_sync_metric(const model::command& command) {
   if (auto* removal = std::get_if<model::catalog_deregister>(&command))
@@ -67,36 +70,65 @@ void update_blocked_tag(agent_ptr self) {
       .then([](const error&) {}, [](caf::error&) {}); // the node is stopping
 }
 
-// `done` learns whether the servers have denied the command.
-void send(agent_ptr self, const model::command& command, std::string what,
-          const std::function<void(bool)>& done, const model::stamp& when = {},
-          const std::string& token = {}, bool is_fallback = false) {
+// A server reports every other failure to a client agent as `unavailable`.
+sync_outcome sync_outcome_of(const error& failure) {
+  switch (failure.code) {
+  case errc::ok:
+    return sync_outcome::applied;
+  case errc::denied:
+  case errc::bad_input:
+  case errc::too_large:
+    return sync_outcome::rejected;
+  case errc::in_doubt:
+  case errc::timed_out:
+  case errc::unavailable:
+    return is_rate_limited(failure.text) || is_write_overload(failure.text)
+               ? sync_outcome::failed
+               : sync_outcome::unknown;
+  default:
+    return sync_outcome::failed;
+  }
+}
+
+struct pending_sync {
+  std::uint64_t number = 0;
+  model::command command;
+  std::string text;
+  model::author by = {};
+  bool is_fallback = false;
+  bool is_retry = false;
+};
+
+void send(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
+          const std::function<void(const error&)>& done,
+          const model::stamp& when = {}, const std::string& token = {}) {
+  const auto& command = sync->command;
   auto& context = *self->state.context;
   auto write = admit(command, command_origin::agent, *context.published, when);
   if (write)
     write->credentials = std::make_shared<const agent_credentials>(
         agent_credentials{token, context.agent_token()});
   outcome_handler on_outcome = [=](const model::outcome& outcome) {
-    bool is_denied = outcome.failure.code == errc::denied;
-    if (outcome.failure.code == errc::ok) {
-      log::info("agent: Synced {}", what);
-    } else if (!is_denied && !is_fallback) {
-      log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
-      note_sync_error(self->state, what + ": " + outcome.failure.text);
-      self->state.core.on_sync_failure();
+    const auto& failure = outcome.failure;
+    if (failure.code == errc::ok) {
+      log::info("agent: Synced {}", sync->text);
+    } else if (failure.code != errc::denied && !sync->is_fallback) {
+      auto cause = sync->text + ": " + failure.text;
+      const bool is_known = sync->is_retry && !self->state.sync_error.empty();
+      log::write(is_known ? log::level::debug : log::level::warn,
+                 "agent: Syncing {} failed: {}", sync->text, failure.text);
+      note_sync_error(self->state, std::move(cause));
     }
-    done(is_denied);
+    done(failure);
+  };
+  auto on_lost = [on_outcome](caf::error&) {
+    on_outcome({.failure = fail(errc::in_doubt, "no server responded")});
   };
   if (context.config().server && context.config().connect.enabled)
     on_outcome = after_virtual_ips(self, context.cluster, *context.published,
                                    command, std::move(on_outcome));
   submit(self, context.cluster, std::move(write), std::move(on_outcome),
-         [=](caf::error&) {
-           note_sync_error(self->state, what + ": no server responded");
-           self->state.core.on_sync_failure();
-           log::warn("agent: Syncing {} failed: no server responded", what);
-           done(false);
-         });
+         std::move(on_lost));
 }
 
 // Whether the token lacks a permission for the command. On a server this is the
@@ -116,6 +148,14 @@ bool is_blocked(const agent_state& state, const model::command& command,
   // A client agent does not see every service in the catalogue that it is to
   // remove; who may remove it was asked before the agent forgot it.
   return refusal && refusal->failure.code != errc::not_found;
+}
+
+// No server could be asked for the token's rights, so its denial is temporary.
+bool is_unresolved(const agent_state& state, const std::string& token) {
+  const auto& context = *state.context;
+  auto newest = context.published->state.newest();
+  auto rights = context.access->rights_of(token, *newest);
+  return rights && (*rights)->accessor() == unresolved_accessor;
 }
 
 // A change that no client has asked for is the agent's own, made with `token`.
@@ -177,24 +217,18 @@ void repair(agent_ptr self) {
   update_blocked_tag(self);
 }
 
-struct pending_sync {
-  std::uint64_t number = 0;
-  model::command command;
-  std::string text;
-  model::author by;
-  bool is_fallback = false;
-};
-
-void finish(agent_ptr self, const pending_sync& sync) {
-  self->state.core.on_outcome(sync.number);
+void finish(agent_ptr self, const pending_sync& sync, sync_outcome outcome) {
+  self->state.core.on_outcome(sync.number, outcome);
+  if (sync.is_retry && outcome == sync_outcome::applied &&
+      !self->state.core.has_failed_changes())
+    self->state.sync_error.clear();
   carry_out(self);
   --self->state.syncs_in_progress;
   update_blocked_tag(self);
 }
 
 // A server that has just started or that lags may not know a valid token yet.
-// Calls `decide` once its ACLs are current, or else leaves the record to the
-// next anti-entropy run.
+// Calls `decide` once its ACLs are current, or else retries later.
 void with_current_acls(agent_ptr self,
                        const std::shared_ptr<const pending_sync>& sync,
                        const std::function<void()>& decide) {
@@ -206,15 +240,17 @@ void with_current_acls(agent_ptr self,
     if (reply.failure.code == errc::ok && is_initialized)
       decide();
     else
-      finish(self, *sync);
+      finish(self, *sync, sync_outcome::failed);
   };
   request(self, self->state.context->cluster, at::read::value, read_mode::lease)
-      .then(on_read_index, [=](caf::error&) { finish(self, *sync); });
+      .then(on_read_index,
+            [=](caf::error&) { finish(self, *sync, sync_outcome::failed); });
 }
 
 void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
                const std::string& token) {
-  auto done = [=](bool is_denied) {
+  auto done = [=](const error& failure) {
+    const bool is_denied = failure.code == errc::denied;
     // The token of a registration may be gone by the time of its removal, and
     // the agent token's node:write permits every removal from the node.
     if (is_denied && token != self->state.context->agent_token() &&
@@ -226,20 +262,23 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
     } else {
       self->state.blocked.erase(sync->text);
     }
-    finish(self, *sync);
+    finish(self, *sync, sync_outcome_of(failure));
   };
   auto send_now = [=] {
-    send(self, sync->command, sync->text, done,
-         stamp_of_change(self->state, sync->by, token), token,
-         sync->is_fallback);
+    send(self, sync, done, stamp_of_change(self->state, sync->by, token),
+         token);
   };
   auto& context = *self->state.context;
   if (!context.access)
     return send_now();
   auto decide = [=] {
-    if (is_blocked(self->state, sync->command, token))
-      return done(true);
-    send_now();
+    if (!is_blocked(self->state, sync->command, token))
+      return send_now();
+    if (!is_unresolved(self->state, token))
+      return done(permission_denied());
+    note_sync_error(self->state,
+                    sync->text + ": no server has resolved its token");
+    done(no_leader());
   };
   ask_rights(self, {context.access, context.cluster, context.datacenters},
              token, [=] {
@@ -256,14 +295,14 @@ void propose(agent_ptr self, const agent::proposal& what) {
   auto sync = std::make_shared<const pending_sync>(pending_sync{
       what.number,
       std::visit([](auto& one) { return model::command(one); }, what.command),
-      what.text, what.by, what.is_fallback});
+      what.text, what.by, what.is_fallback, what.is_retry});
   ++self->state.syncs_in_progress;
   if (self->state.is_displaced)
-    return finish(self, *sync);
+    return finish(self, *sync, sync_outcome::rejected);
   // The leader takes out a node that leaves, which this would bring back.
   if (self->state.context->published->shutdown.is_leaving() &&
       std::holds_alternative<model::catalog_register>(sync->command))
-    return finish(self, *sync);
+    return finish(self, *sync, sync_outcome::rejected);
   send_with(self, sync, what.token);
 }
 
@@ -271,11 +310,15 @@ void compare(agent_ptr self) {
   auto done = [self](const error& why) {
     if (why.code == errc::ok)
       return repair(self);
-    log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
-    if (why.code == errc::denied)
+    if (why.text != self->state.sync_error)
+      log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
+    if (why.code == errc::denied) {
       self->state.blocked = {"node info"};
-    else
+    } else {
       note_sync_error(self->state, why.text);
+      self->state.core.on_comparison_failure();
+      carry_out(self);
+    }
     update_blocked_tag(self);
   };
   auto& state = self->state;
@@ -286,10 +329,8 @@ void compare(agent_ptr self) {
       2 * scaled_period(agent::sync_interval,
                         state.context->published->gossip.lan_members));
   request(self, state.context->cluster, at::sync::value, state.local.node)
-      .then(done, [self](caf::error&) {
-        note_sync_error(self->state, "no server responded");
-        log::warn("agent.anti_entropy: failed to read the catalog: no server "
-                  "responded");
+      .then(done, [done](caf::error&) {
+        done(fail(errc::unavailable, "no server responded"));
       });
 }
 
@@ -322,7 +363,10 @@ void propose_defaults(agent_ptr self) {
   first.config.redundancy_zone_tag = wanted.redundancy_zone_tag;
   first.config.disable_upgrade_migration = wanted.disable_upgrade_migration;
   first.config.upgrade_version_tag = wanted.upgrade_version_tag;
-  send(self, first, "autopilot configuration", [](bool) {});
+  send(self,
+       std::make_shared<const pending_sync>(
+           pending_sync{0, first, "autopilot configuration"}),
+       [](const error&) {});
 }
 
 } // namespace praetor::actors

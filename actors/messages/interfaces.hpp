@@ -358,7 +358,7 @@ using agent_actor = caf::typed_actor<
     caf::reacts_to<at::flush>,
     /// Stop all checkers and their probes, then answer.
     caf::replies_to<at::stop>::with<bool>,
-    /// Timer: the pause between two queries of an alias check is over.
+    /// Timer: a pause that the agent's core has asked for is over.
     caf::reacts_to<at::expire, std::uint64_t>,
     /// Timer: a blocking query on a local service has timed out.
     caf::reacts_to<at::timeout, std::uint64_t>,
@@ -367,16 +367,16 @@ using agent_actor = caf::typed_actor<
 
 /// Saves to disk what was registered over the agent's API. Handles one request
 /// after the other and answers once it is durable: with an empty text, or with
-/// the error.
+/// the error. Local.
 using local_store_actor = caf::typed_actor<
-    /// A service without its checks, which are saved separately. Local.
+    /// A service without its checks, which are saved separately.
     caf::replies_to<at::save, model::service_definition>::with<std::string>,
-    /// Local.
     caf::replies_to<at::save, model::kept_check>::with<std::string>,
-    /// The expiry times of all TTL checks. Local.
+    /// The expiry times of all TTL checks.
     caf::replies_to<at::save, model::kept_expiries>::with<std::string>,
-    /// Local.
     caf::replies_to<at::save, model::saved_results>::with<std::string>,
+    /// Whether the tags of that service are unsynced.
+    caf::replies_to<at::sync, std::string, bool>::with<std::string>,
     caf::replies_to<at::remove, at::service, std::string>::with<std::string>,
     caf::replies_to<at::remove, at::check, std::string>::with<std::string>>;
 

@@ -195,7 +195,7 @@ bool core::on_pause_end(std::uint64_t ticket) {
     return each.second.ticket == ticket;
   });
   if (source == sources_.end())
-    return false;
+    return end_sync_pause(ticket);
   look_at(source->first);
   return true;
 }

@@ -39,10 +39,13 @@ void core::check_invariants() const {
     check_waiters(one.waiters);
   for (auto& [number, one] : sent_) {
     PRAETOR_ASSERT(number < next_number_);
-    check_waiters(one.waiters);
-    for (auto& later : one.next)
+    for (const auto& work : one.tasks)
+      check_waiters(work.waiters);
+    for (const auto& [key, later] : one.next)
       check_waiters(later.waiters);
   }
+  for (const auto& [kind, id, number] : locks_)
+    PRAETOR_ASSERT(sent_.contains(number));
   for (auto& [whose, one] : waiting_)
     PRAETOR_ASSERT(one.left > 0);
   for (auto& id : new_aliases_)
@@ -157,11 +160,13 @@ status core::add_service(model::service_definition definition,
   auto id = service.id.empty() ? service.name : service.id;
   auto owner = token_or_default(definition.token);
   note_move(service);
+  note_former_tags(id);
   auto changes =
       local_.add_service(std::move(definition), replace_checks, false);
   if (!changes)
     return changes.failure();
   hold(whose);
+  mark_tags(id, whose);
   for (auto& check : changes->stop) {
     tell(task_kind::check_removal, check, 0, owner);
     keep_check(check, whose);
@@ -189,6 +194,7 @@ bool core::remove_service(const std::string& id, waiter whose) {
   moved_services_.erase(id);
   tell(task_kind::service_removal, id, whose, owner);
   keep_service(id, whose);
+  unmark_tags(id);
   for (auto& check : changes.stop)
     keep_check(check, whose);
   follow(changes);
@@ -271,6 +277,7 @@ status core::set_definitions(std::vector<model::service_definition> services,
   for (auto& id : kept_checks)
     if (is_gone(local_.checks, id))
       keep_check(id);
+  mark_reloaded_tags();
   follow(*changes);
   return {};
 }

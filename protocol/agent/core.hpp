@@ -4,8 +4,8 @@
 // checks of one agent. For its own node the agent is the authority:
 //
 // - A change goes to the catalogue at once, on behalf of the token that the
-//   service or check was registered with. Nothing is tried again by itself: the
-//   next comparison with the catalogue finds what was lost or refused.
+//   service or check was registered with. It is resent until a server has
+//   acknowledged or denied it.
 // - What the API registered is kept on disk, and taken up again after a start.
 // - A caller that named itself is answered when both have its change.
 //
@@ -20,6 +20,7 @@
 
 #include <functional>
 #include <set>
+#include <tuple>
 
 namespace praetor::agent {
 
@@ -37,6 +38,9 @@ inline constexpr span sync_again = std::chrono::seconds(2);
 
 /// After an outage, the agents of a large cluster compare at this rate.
 inline constexpr span sync_spacing = std::chrono::milliseconds(5);
+
+/// Agents that have changes to send compare at this rate instead.
+inline constexpr span urgent_sync_spacing = std::chrono::microseconds(400);
 
 /// How often the ends of TTL checks are saved while clients renew them: the
 /// time that a check may lose in a crash.
@@ -178,9 +182,11 @@ public:
   void on_catalog(const repairs& wrong, instant now);
   /// Call this before `on_outcome` if the command's token was denied.
   void on_denial(std::uint64_t number);
-  /// A command has failed for another reason, or its outcome is unknown.
-  void on_sync_failure() { has_unsent_changes_ = true; }
-  void on_outcome(std::uint64_t number);
+  void on_outcome(std::uint64_t number,
+                  sync_outcome outcome = sync_outcome::applied);
+  /// The catalog could not be read.
+  void on_comparison_failure();
+  bool has_failed_changes() const { return !failed_.empty(); }
 
 private:
   enum class progress : std::uint8_t { none, under_way, done };
@@ -199,16 +205,26 @@ private:
     std::vector<waiter> waiters;
     model::author by;
   };
+  using task_key = std::pair<task_kind, std::string>;
+  /// What a command in flight reserves, so that no other can overtake it.
+  enum class lock_kind : std::uint8_t { service, check, checks_of_service };
+  /// With the ID of the record, and the number of the command.
+  using record_lock = std::tuple<lock_kind, std::string, std::uint64_t>;
   struct sent_command {
-    std::vector<waiter> waiters;
-    std::vector<task> next;               // checks that need this service
-    std::string service = {};             // that it registers
+    std::vector<task> tasks;  // the first one has caused it; none: the node
+    std::string service = {}; // that it registers
     std::vector<std::string> checks = {}; // that it registers
+    /// Those of a service with EnableTagOverride.
+    std::optional<std::vector<std::string>> tags = {};
+    bool is_fallback = false;
+    std::vector<record_lock> locks = {};
+    std::map<task_key, task> next = {}; // wait for its outcome
   };
-  /// What one output tells the catalogue, by id: the number of the command.
-  struct told {
-    std::map<std::string, std::uint64_t> services;
-    std::map<std::string, std::uint64_t> checks;
+  struct failed_task {
+    task work;
+    unsigned failures = 0;
+    bool is_waiting = false;  // neither due nor in flight
+    bool is_in_doubt = false; // an attempt may yet be applied
   };
   struct alias_source {
     query_watch watch;
@@ -234,12 +250,28 @@ private:
   void send_due();
   void name_author(std::uint64_t number, const model::author& by);
   void send_node();
-  void send(task one, told& so_far);
-  void send_service(task one, told& so_far);
-  void send_check(task one, told& so_far);
-  void send_removal(task one, told& so_far);
+  void lock_record(lock_kind kind, const std::string& id, std::uint64_t number);
+  void lock_check(const model::check& record, std::uint64_t number);
+  std::uint64_t lock_holder(lock_kind kind, const std::string& id) const;
+  std::uint64_t blocker_of(const task& work) const;
+  void defer(task work, std::uint64_t blocker);
+  bool is_obsolete(const task& work);
+  void send(task work, std::uint64_t first_of_output);
+  void send_service(task work);
+  void send_check(task work);
+  void send_removal(task work);
   std::uint64_t propose(proposal what, sent_command sent);
   model::catalog_register for_own_node() const;
+
+  // resending.cpp
+  span retry_delay(unsigned failures);
+  std::uint64_t start_pause(span delay);
+  failed_task& mark_failed(task work);
+  void retry_later(task work, sync_outcome outcome, bool is_fallback);
+  void unmark_failed(const task_key& key);
+  void resend(failed_task& failed);
+  void verify_later(unsigned comparisons);
+  bool end_sync_pause(std::uint64_t ticket);
 
   // aliases.cpp
   void follow_aliases();
@@ -263,6 +295,13 @@ private:
 
   // tagging.cpp
   void sync_tags(waiter whose = 0);
+  void mark_tags(const std::string& id, waiter whose = 0);
+  void unmark_tags(const std::string& id);
+  void note_former_tags(const std::string& id);
+  void mark_reloaded_tags();
+  void on_tags_outcome(std::uint64_t number, const sent_command& sent,
+                       sync_outcome outcome);
+  std::set<std::string> adopt_tags(const repairs& wrong, instant now);
   void warn_about_tag_check(const model::local_check& check);
 
   // keeping.cpp
@@ -292,6 +331,26 @@ private:
   std::map<std::uint64_t, sent_command> sent_;
   std::uint64_t next_number_ = 1;
   instant outputs_told_{}; // when the catalogue got all of them last
+
+  std::set<record_lock> locks_;
+  std::map<task_key, failed_task> failed_;
+  /// The tickets of the pauses before retries, by the number of failures.
+  std::map<unsigned, std::uint64_t> retry_tickets_;
+  std::uint64_t comparison_ticket_ = 0;   // of the pause after a failed one
+  std::uint64_t verification_ticket_ = 0; // of the pause before an extra one
+  unsigned comparison_failures_ = 0;
+  unsigned verifications_left_ = 0;
+  bool has_compared_ = false;
+
+  // The next four are by the ID of a service with EnableTagOverride.
+  /// The number of the first command that can carry its unacknowledged tags.
+  std::map<std::string, std::uint64_t> unsynced_tags_;
+  /// Its tags before the last registration, until the next comparison.
+  std::map<std::string, std::vector<std::string>> former_tags_;
+  std::map<std::string, std::vector<std::string>> configured_tags_;
+  /// The tags of the commands that may yet be applied.
+  std::map<std::string, std::vector<std::vector<std::string>>> doubtful_tags_;
+  std::optional<instant> doubts_end_; // set by the next comparison
 
   std::size_t cluster_size_ = 1;
   bool needs_new_phase_ = true; // of the periodic comparisons

@@ -199,6 +199,8 @@ void core::restore(const model::kept_local& kept, const kept_rules& rules,
     if (!id.empty())
       keep_check(id);
   }
+  for (const auto& id : kept.unsynced_tags)
+    unsynced_tags_.emplace(id, next_number_);
   follow(changes);
   begin_resumption(kept);
 }

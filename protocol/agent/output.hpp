@@ -27,11 +27,18 @@ struct no_check {
   friend bool operator==(const no_check&, const no_check&) = default;
 };
 
+/// Whether a server has yet to acknowledge the tags of a service.
+struct tag_mark {
+  std::string id;
+  bool is_unsynced = false;
+  friend bool operator==(const tag_mark&, const tag_mark&) = default;
+};
+
 /// One file to write or to remove. The shell calls `core::on_saved` with the
 /// waiter when that is durable or has failed.
 struct file_change {
   std::variant<model::service_definition, model::kept_check,
-               model::kept_expiries, no_service, no_check>
+               model::kept_expiries, no_service, no_check, tag_mark>
       what;
   waiter whose = 0;
   friend bool operator==(const file_change&, const file_change&) = default;
@@ -47,7 +54,16 @@ struct proposal {
   model::author by = {}; // without a node: the agent itself
   /// Follows a denied command, whose failure has been reported already.
   bool is_fallback = false;
+  /// Repeats a command whose failure has been reported already.
+  bool is_retry = false;
   friend bool operator==(const proposal&, const proposal&) = default;
+};
+
+enum class sync_outcome : std::uint8_t {
+  applied,
+  rejected, // a retry is futile until a token or the catalog changes
+  failed,   // it will never be applied
+  unknown,  // it may have been applied, or may be at any later time
 };
 
 /// A question about another node, whose checks an alias repeats. The shell

@@ -4,6 +4,7 @@
 #include "protocol/agent/core.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/stagger.hpp"
+#include "protocol/model/local_tags.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -34,10 +35,12 @@ void core::on_leader(bool has_leader) {
     return;
   needs_new_phase_ = true;
   // All agents learn of the servers' return at about the same time.
-  if (cluster_size_ > small_cluster_members && !has_unsent_changes_) {
-    auto window = sync_spacing * static_cast<span::rep>(cluster_size_);
+  if (cluster_size_ > small_cluster_members && has_compared_) {
+    const auto members = static_cast<span::rep>(cluster_size_);
     out_.next_comparison =
-        random_between(chance_, sync_again, sync_again + window);
+        has_unsent_changes_ || !failed_.empty()
+            ? random_between(chance_, {}, urgent_sync_spacing * members)
+            : sync_again + random_between(chance_, {}, sync_spacing * members);
     return;
   }
   compare();
@@ -63,23 +66,19 @@ bool core::is_on_its_way(const std::string& service) const {
                        return one.what == task_kind::service &&
                               one.id == service;
                      }) ||
-         std::any_of(sent_.begin(), sent_.end(),
-                     [&](auto& one) { return one.second.service == service; });
+         lock_holder(lock_kind::service, service) != 0;
 }
 
 void core::on_catalog(const repairs& wrong, instant now) {
   has_unsent_changes_ = false;
+  has_compared_ = true;
+  comparison_ticket_ = 0;
+  if (!wrong.node)
+    comparison_failures_ = 0;
   moved_services_ = {wrong.moved_services.begin(), wrong.moved_services.end()};
   failed_node_checks_.insert(wrong.failing_node_checks.begin(),
                              wrong.failing_node_checks.end());
-  for (auto& [id, tags] : wrong.tags) {
-    if (is_on_its_way(id))
-      continue; // our tags are newer
-    local_.services.at(id).definition.service.tags = tags;
-    // As the catalogue fills them in.
-    for (auto* one : local_.checks_of(id))
-      local_.checks.at(one->record.id).record.service_tags = tags;
-  }
+  const auto outdated = adopt_tags(wrong, now);
   // Also if its command is still under way: the answer may be lost.
   if (!wrong.node)
     node_ = progress::done;
@@ -87,7 +86,11 @@ void core::on_catalog(const repairs& wrong, instant now) {
     send_node();
   new_aliases_.clear();
   for (auto& id : wrong.services)
-    tell(task_kind::service, id);
+    if (!outdated.contains(id))
+      tell(task_kind::service, id);
+  // The comparison misses what a lagging server or the token does not show.
+  for (auto& [key, failed] : failed_)
+    resend(failed);
   tell_again(wrong.checks, wrong.services);
   std::vector<std::string> first_outputs;
   std::ranges::copy_if(wrong.outputs, std::back_inserter(first_outputs),
@@ -122,6 +125,10 @@ model::catalog_register core::for_own_node() const {
 
 std::uint64_t core::propose(proposal what, sent_command sent) {
   what.number = next_number_++;
+  if (!sent.tasks.empty()) {
+    auto failed = failed_.find({sent.tasks[0].what, sent.tasks[0].id});
+    what.is_retry = failed != failed_.end() && failed->second.failures > 0;
+  }
   sent_.emplace(what.number, std::move(sent));
   out_.proposals.push_back(std::move(what));
   return out_.proposals.back().number;
@@ -140,15 +147,21 @@ void core::send_due() {
   // The next leader's catalogue will be compared.
   if (!has_leader_) {
     has_unsent_changes_ = true;
-    for (auto& one : std::exchange(due_, {}))
+    for (auto& one : std::exchange(due_, {})) {
       settle(one.waiters);
+      // Most tasks of a starting agent repeat what the catalog has. The limit
+      // is for churn in a long outage; the comparison finds the rest.
+      if ((has_compared_ && failed_.size() < model::local_checks_max) ||
+          failed_.contains({one.what, one.id}))
+        mark_failed(std::move(one));
+    }
     return;
   }
   if (settings_.has_access_control && node_ != progress::done)
     return send_node();
-  told so_far;
+  const auto first_of_output = next_number_;
   for (auto& one : std::exchange(due_, {}))
-    send(std::move(one), so_far);
+    send(std::move(one), first_of_output);
 }
 
 // A command that serves a repair and a client is the client's.
@@ -161,104 +174,164 @@ void core::name_author(std::uint64_t number, const model::author& by) {
     }
 }
 
-void core::send(task one, told& so_far) {
-  switch (one.what) {
-  case task_kind::service:
-    return send_service(std::move(one), so_far);
-  case task_kind::check:
-    return send_check(std::move(one), so_far);
-  case task_kind::service_removal:
-  case task_kind::check_removal:
-    return send_removal(std::move(one), so_far);
+void core::lock_record(lock_kind kind, const std::string& id,
+                       std::uint64_t number) {
+  if (auto [entry, is_new] = locks_.emplace(kind, id, number); is_new)
+    sent_.at(number).locks.push_back(*entry);
+}
+
+void core::lock_check(const model::check& record, std::uint64_t number) {
+  lock_record(lock_kind::check, record.id, number);
+  lock_record(lock_kind::checks_of_service, record.service_id, number);
+}
+
+std::uint64_t core::lock_holder(lock_kind kind, const std::string& id) const {
+  auto found = locks_.lower_bound({kind, id, 0});
+  if (found == locks_.end())
+    return 0;
+  const auto& [found_kind, found_id, number] = *found;
+  return found_kind == kind && found_id == id ? number : 0;
+}
+
+// A command in flight that writes one of the task's records, or 0. Two such
+// commands could take different routes, and be applied in the wrong order.
+std::uint64_t core::blocker_of(const task& work) const {
+  if (work.what == task_kind::check || work.what == task_kind::check_removal) {
+    auto number = lock_holder(lock_kind::check, work.id);
+    return number != 0 || work.what == task_kind::check_removal
+               ? number
+               : lock_holder(lock_kind::service,
+                             local_.checks.at(work.id).record.service_id);
+  }
+  for (auto kind : {lock_kind::service, lock_kind::checks_of_service})
+    if (auto number = lock_holder(kind, work.id); number != 0)
+      return number;
+  for (const auto* check : local_.checks_of(work.id))
+    if (auto number = lock_holder(lock_kind::check, check->record.id);
+        number != 0)
+      return number;
+  return 0;
+}
+
+void core::defer(task work, std::uint64_t blocker) {
+  // Otherwise the results of its checks could keep a service waiting for ever.
+  if (work.what == task_kind::service)
+    lock_record(lock_kind::service, work.id, blocker);
+  auto [entry, is_new] =
+      sent_.at(blocker).next.try_emplace({work.what, work.id}, work);
+  if (is_new)
+    return;
+  auto& merged = entry->second;
+  std::ranges::copy(work.waiters, std::back_inserter(merged.waiters));
+  if (!work.by.node.empty()) {
+    merged.by = std::move(work.by);
+    merged.token = std::move(work.token);
   }
 }
 
-void core::send_service(task one, told& so_far) {
-  auto found = local_.services.find(one.id);
-  if (found == local_.services.end() || withhold_service(one.id))
-    return settle(one.waiters);
-  auto token = token_of_service(one.id);
-  std::vector<std::string> along;
-  std::vector<task> next;
-  for (auto* check : local_.checks_of(one.id)) {
-    auto& id = check->record.id;
-    // A check with another token follows on its own, and needs the service.
-    if (token_of_check(id) == token)
-      along.push_back(id);
-    else
-      next.push_back({task_kind::check, id, {}, {}, one.by});
+// Whether a later change has undone the task, or will cause it again.
+bool core::is_obsolete(const task& work) {
+  switch (work.what) {
+  case task_kind::service:
+    return !local_.services.contains(work.id) || withhold_service(work.id);
+  case task_kind::check:
+    return !local_.checks.contains(work.id) ||
+           withhold_check(local_.checks.at(work.id));
+  case task_kind::service_removal:
+    return local_.services.contains(work.id);
+  case task_kind::check_removal:
+    return local_.checks.contains(work.id);
   }
-  // One command is enough, unless a check was removed after it and came again.
-  if (auto same = so_far.services.find(one.id);
-      same != so_far.services.end() &&
-      std::all_of(along.begin(), along.end(), [&](auto& id) {
-        auto sent = so_far.checks.find(id);
-        return sent != so_far.checks.end() && sent->second == same->second;
-      })) {
-    name_author(same->second, one.by);
-    auto& waiters = sent_.at(same->second).waiters;
-    waiters.insert(waiters.end(), one.waiters.begin(), one.waiters.end());
+  return false;
+}
+
+void core::send(task work, std::uint64_t first_of_output) {
+  const bool is_service = work.what == task_kind::service ||
+                          work.what == task_kind::service_removal;
+  if (is_obsolete(work)) {
+    if (work.what == task_kind::service_removal)
+      compare(); // finds the checks that only the former service had
+    else if (is_service && !local_.services.contains(work.id))
+      unmark_tags(work.id);
+    unmark_failed({work.what, work.id});
+    settle(work.waiters);
     return;
   }
-  auto command = for_own_node();
-  command.skip_node_update = settings_.has_access_control;
-  command.service = found->second.definition.service;
-  for (auto& id : along) {
-    command.checks.push_back(local_.checks.at(id).record);
-    new_aliases_.erase(id);
+  const auto blocker = blocker_of(work);
+  // A command of this output has the current state of its records.
+  if (blocker >= first_of_output &&
+      (is_service ? sent_.at(blocker).tasks.at(0).what == work.what
+                  : lock_holder(lock_kind::check, work.id) == blocker)) {
+    name_author(blocker, work.by);
+    sent_.at(blocker).tasks.push_back(std::move(work));
+  } else if (blocker != 0) {
+    defer(std::move(work), blocker);
+  } else if (work.what == task_kind::service) {
+    send_service(std::move(work));
+  } else if (work.what == task_kind::check) {
+    send_check(std::move(work));
+  } else {
+    send_removal(std::move(work));
   }
-  auto number = propose(
-      {0, std::move(command), token, "service: service=" + one.id, one.by},
-      {std::move(one.waiters), std::move(next), one.id, along});
-  so_far.services[one.id] = number;
-  for (auto& id : along)
-    so_far.checks[id] = number;
 }
 
-void core::send_check(task one, told& so_far) {
-  auto found = local_.checks.find(one.id);
-  if (found == local_.checks.end() || withhold_check(found->second))
-    return settle(one.waiters);
-  auto join = [&](std::vector<waiter>& waiters) {
-    waiters.insert(waiters.end(), one.waiters.begin(), one.waiters.end());
-  };
-  if (auto same = so_far.checks.find(one.id); same != so_far.checks.end()) {
-    name_author(same->second, one.by);
-    return join(sent_.at(same->second).waiters);
+void core::send_service(task work) {
+  const auto id = work.id;
+  const auto by = work.by;
+  const auto& instance = local_.services.at(id);
+  const auto& service = instance.definition.service;
+  const auto token = token_of_service(id);
+  auto command = for_own_node();
+  command.skip_node_update = settings_.has_access_control;
+  command.service = service;
+  sent_command sent{{std::move(work)}, id};
+  if (service.enable_tag_override)
+    sent.tags = model::without_check_tags(service.tags, instance.check_tags);
+  for (const auto* check : local_.checks_of(id)) {
+    const auto& check_id = check->record.id;
+    // A check with another token follows on its own, and needs the service.
+    if (token_of_check(check_id) != token) {
+      sent.next[{task_kind::check, check_id}] = {
+          task_kind::check, check_id, {}, {}, by};
+      continue;
+    }
+    command.checks.push_back(check->record);
+    sent.checks.push_back(check_id);
+    new_aliases_.erase(check_id);
   }
-  auto& record = found->second.record;
-  if (auto service = so_far.services.find(record.service_id);
-      service != so_far.services.end())
-    for (auto& later : sent_.at(service->second).next)
-      if (later.id == one.id) {
-        if (later.by.node.empty())
-          later.by = one.by;
-        return join(later.waiters);
-      }
+  const auto number =
+      propose({0, std::move(command), token, "service: service=" + id, by},
+              std::move(sent));
+  lock_record(lock_kind::service, id, number);
+  for (const auto& check_id : sent_.at(number).checks)
+    lock_record(lock_kind::check, check_id, number);
+}
+
+void core::send_check(task work) {
+  const auto& record = local_.checks.at(work.id).record;
   auto command = for_own_node();
   command.skip_node_update = settings_.has_access_control;
   command.checks.push_back(record);
-  new_aliases_.erase(one.id);
-  so_far.checks[one.id] =
-      propose({0, std::move(command), token_of_check(one.id),
-               "check: check=" + one.id, one.by},
-              {std::move(one.waiters), {}, {}, {one.id}});
+  new_aliases_.erase(record.id);
+  proposal update{0, std::move(command), token_of_check(record.id),
+                  "check: check=" + record.id, work.by};
+  lock_check(record,
+             propose(std::move(update), {{std::move(work)}, {}, {record.id}}));
 }
 
-void core::send_removal(task one, told& so_far) {
-  bool is_service = one.what == task_kind::service_removal;
+void core::send_removal(task work) {
+  const auto id = work.id;
+  const bool is_service = work.what == task_kind::service_removal;
   model::catalog_deregister command{local_.node, {}, {}};
-  (is_service ? command.service_id : command.check_id) = one.id;
-  // What is registered again after this needs a command of its own.
-  if (is_service)
-    so_far = {};
-  else
-    so_far.checks.erase(one.id);
-  propose({0, std::move(command), std::move(one.token),
-           is_service ? "service deregistration: service=" + one.id
-                      : "check deregistration: check=" + one.id,
-           one.by},
-          {std::move(one.waiters), {}});
+  (is_service ? command.service_id : command.check_id) = id;
+  proposal removal{0, std::move(command), work.token,
+                   is_service ? "service deregistration: service=" + id
+                              : "check deregistration: check=" + id,
+                   work.by};
+  sent_command sent;
+  sent.tasks.push_back(std::move(work));
+  lock_record(is_service ? lock_kind::service : lock_kind::check, id,
+              propose(std::move(removal), std::move(sent)));
 }
 
 // A dead instance must leave discovery even if its token was deleted, and
@@ -290,22 +363,12 @@ void core::on_denial(std::uint64_t number) {
     auto command = for_own_node();
     command.skip_node_update = true;
     command.checks.push_back(check.record);
-    propose(
-        {0, std::move(command), tokens_.own, "status: check=" + id, {}, true},
-        {});
+    sent_command sent{.tasks = {task{task_kind::check, id, {}, {}, {}}},
+                      .is_fallback = true};
+    proposal report{0, std::move(command), tokens_.own, "status: check=" + id};
+    report.is_fallback = true;
+    lock_check(check.record, propose(std::move(report), std::move(sent)));
   }
-}
-
-void core::on_outcome(std::uint64_t number) {
-  auto found = sent_.extract(number);
-  PRAETOR_ASSERT(!found.empty());
-  // Also if it was refused: the servers know the node by its membership.
-  if (number == node_command_)
-    node_ = progress::done;
-  auto& sent = found.mapped();
-  for (auto& one : sent.next)
-    due_.push_back(std::move(one));
-  settle(sent.waiters);
 }
 
 } // namespace praetor::agent

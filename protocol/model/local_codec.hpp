@@ -57,6 +57,8 @@ struct kept_local {
   bool has_run_recently = false;
   /// Nothing if the previous run did not save them, as releases to 0.5.0.
   std::optional<saved_results> results = {};
+  /// The IDs of the services whose tags no server has acknowledged.
+  std::vector<std::string> unsynced_tags = {};
 };
 
 std::string encode_local(const service_definition& what);

@@ -104,6 +104,7 @@ private:
     if (!core_.set_definitions(configured_, {}))
       break_promise("the configuration is refused");
     model::kept_local kept;
+    kept.unsynced_tags = unsynced_tags_;
     for (auto& [id, one] : kept_services_)
       kept.services.push_back(one);
     for (auto& [id, one] : kept_checks_)
@@ -320,6 +321,11 @@ private:
     kept_checks_.insert_or_assign(what.definition.id, what);
   }
   void write(model::kept_expiries&) {}
+  void write(agent::tag_mark& mark) {
+    std::erase(unsynced_tags_, mark.id);
+    if (mark.is_unsynced)
+      unsynced_tags_.push_back(mark.id);
+  }
   void write(agent::no_service& what) { kept_services_.erase(what.id); }
   void write(agent::no_check& what) { kept_checks_.erase(what.id); }
 
@@ -386,14 +392,19 @@ private:
     bool is_lost = may_fail && is_bad_luck();
     bool is_refused =
         settings_.has_access_control && forbidden_.contains(what.token);
+    using enum agent::sync_outcome;
+    auto outcome = is_lost ? unknown : rejected;
+    if (is_lost && is_bad_luck())
+      wire_.push_back({what, 0}); // it arrives after the agent has given up
     if (!is_lost && !is_refused) {
       bool done =
           std::visit([this](auto& one) { return apply(one); }, what.command);
+      outcome = done ? applied : failed;
       if (!done && !may_fail)
         break_promise("the catalogue refuses " + what.text);
     }
     if (life == life_)
-      core_.on_outcome(what.number);
+      core_.on_outcome(what.number, outcome);
   }
 
   void answer_comparison() {
@@ -522,6 +533,8 @@ private:
     left.failing_node_checks.clear(); // these are no differences
     if (left != agent::repairs{})
       break_promise("the catalogue does not follow the agent");
+    if (core_.has_failed_changes())
+      break_promise("a change stays marked for ever");
     if (!requests_.empty())
       break_promise("a program waits for ever");
     sent_ = 0;
@@ -563,6 +576,7 @@ private:
   std::deque<agent::file_change> disk_; // not written yet
   std::map<std::string, model::service_definition> kept_services_;
   std::map<std::string, model::kept_check> kept_checks_;
+  std::vector<std::string> unsynced_tags_;
 
   storage::catalog_table catalog_;
   modify_index index_ = 0;

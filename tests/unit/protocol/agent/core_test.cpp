@@ -41,9 +41,12 @@ struct core_fixture {
     return {[](auto&) { return std::string(); },
             [](auto&) { return std::string(); }};
   }
-  // What the next output tells the catalogue, and on behalf of whom.
+  // What the next output tells the catalogue, and on behalf of whom. The
+  // catalogue applies it.
   names told() {
     auto out = own.take_output();
+    for (const auto& sent : out.proposals)
+      own.on_outcome(sent.number);
     own.check_invariants();
     return texts(out);
   }
@@ -100,13 +103,16 @@ TEST_CASE_FIXTURE(core_fixture, "what goes and comes again is told in this "
   REQUIRE(own.add_service(web("red"), false));
   told();
   CHECK(own.remove_service("web"));
+  auto removal = own.take_output();
+  REQUIRE(texts(removal) == names{"red service deregistration: service=web"});
   REQUIRE(own.add_service(web("blue"), false));
-  CHECK(told() == names{"red service deregistration: service=web",
-                        "blue service: service=web"});
+  CHECK(told().empty());
+  own.on_outcome(removal.proposals[0].number);
+  CHECK(told() == names{"blue service: service=web"});
 }
 
-TEST_CASE_FIXTURE(core_fixture, "changes that wait for the node are told in "
-                                "order, with the newest records") {
+TEST_CASE_FIXTURE(core_fixture, "changes that wait for the node are told "
+                                "once, with the newest records") {
   rules.has_access_control = true;
   restart();
   auto asked = web("red");
@@ -120,10 +126,8 @@ TEST_CASE_FIXTURE(core_fixture, "changes that wait for the node are told in "
   auto node = own.take_output().proposals[0].number;
   own.on_outcome(node);
   auto out = own.take_output();
-  CHECK(texts(out) == names{"red service: service=web",
-                            "red check deregistration: check=a",
-                            "red check: check=a"});
-  auto& last = std::get<model::catalog_register>(out.proposals[2].command);
+  REQUIRE(texts(out) == names{"red service: service=web"});
+  auto& last = std::get<model::catalog_register>(out.proposals[0].command);
   CHECK(last.checks[0].status == "passing");
 }
 
@@ -185,7 +189,7 @@ TEST_CASE_FIXTURE(core_fixture, "an output alone waits for the update "
 }
 
 TEST_CASE_FIXTURE(core_fixture, "a service that is told twice takes one "
-                                "command, unless a check went in between") {
+                                "command") {
   auto asked = web("red");
   asked.checks = {ttl("c")};
   REQUIRE(own.add_service(asked, false));
@@ -193,14 +197,10 @@ TEST_CASE_FIXTURE(core_fixture, "a service that is told twice takes one "
   CHECK(own.remove_check("c"));
   REQUIRE(own.add_service(asked, false, 7));
   auto out = own.take_output();
-  REQUIRE(texts(out) == names{"red service: service=web",
-                              "red check deregistration: check=c",
-                              "red service: service=web"});
-  auto& last = std::get<model::catalog_register>(out.proposals[2].command);
+  REQUIRE(texts(out) == names{"red service: service=web"});
+  auto& last = std::get<model::catalog_register>(out.proposals[0].command);
   CHECK(last.checks.size() == 1);
   own.on_outcome(out.proposals[0].number);
-  CHECK(own.take_output().answers.empty());
-  own.on_outcome(out.proposals[2].number);
   CHECK(own.take_output().answers == std::vector<settled>{{7, ""}});
 }
 

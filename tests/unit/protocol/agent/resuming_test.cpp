@@ -74,11 +74,15 @@ struct restarted {
     return agent.local().checks.at(id).record.status;
   }
 
-  // "TOKEN CHECK=STATUS" for each check that the next commands carry.
+  // "TOKEN CHECK=STATUS" for each check that the next commands carry. The
+  // previous commands end first.
   lines sent() {
+    for (auto number : std::exchange(in_flight, {}))
+      agent.on_outcome(number);
     lines checks;
     for (const auto& proposal : agent.take_output().proposals) {
       last_number = proposal.number;
+      in_flight.push_back(last_number);
       for (const auto& check :
            std::get<model::catalog_register>(proposal.command).checks)
         checks.push_back(proposal.token + " " + check.id + "=" + check.status);
@@ -89,6 +93,7 @@ struct restarted {
 
   core agent;
   std::uint64_t last_number = 0;
+  std::vector<std::uint64_t> in_flight;
 };
 
 TEST_CASE("after an upgrade, a check takes its status from the catalog") {
@@ -304,21 +309,6 @@ TEST_CASE("agents that find the servers together compare at different times") {
   CHECK(std::ranges::max(next_by_second | std::views::values) < agents / 100);
   CHECK(next_by_second.rbegin()->first * 1s <
         scaled_period(sync_interval, agents));
-}
-
-TEST_CASE("changes from the time of an outage are synced without a delay") {
-  restarted host({probe("a")}, false);
-  host.agent.set_cluster_size(5000);
-  host.agent.on_catalog({}, {});
-  host.agent.on_leader(false);
-  host.agent.on_status("a", "critical", "refused");
-  host.sent();
-  host.agent.on_leader(true);
-  CHECK(host.agent.take_output().compares);
-  host.agent.on_catalog({}, {});
-  host.agent.on_sync_failure();
-  host.agent.on_leader(true);
-  CHECK(host.agent.take_output().compares);
 }
 
 } // namespace praetor::agent::resuming_test
