@@ -51,16 +51,25 @@ status save(log_files& files, const save_request& what) {
   return drop(log, what.drop_upto);
 }
 
-stored_entries read_entries(const storage::wal& wal, log_index first) {
+// An empty reply would declare the log damaged, so a read that only lacks a
+// file descriptor is repeated with the next check of the free space.
+void read_entries(log_writer_state& state, log_index first,
+                  caf::typed_response_promise<stored_entries> reply) {
   // Half of what may be queued for the connection to a follower.
   constexpr std::size_t read_bytes_max = 4u << 20;
-  auto entries = wal.read(first, read_bytes_max);
-  if (entries)
-    return {*std::move(entries)};
-  log::error("agent.log: failed to read the Raft log for a follower; a "
-             "snapshot will replace these entries: {}",
-             entries.failure().text);
-  return {};
+  constexpr std::size_t postponed_reads_max = 1024; // far above all followers
+  auto entries = state.files->log->read(first, read_bytes_max);
+  if (entries) {
+    reply.deliver(stored_entries{*std::move(entries)});
+  } else if (entries.failure().code == errc::disk_full &&
+             state.postponed_reads.size() < postponed_reads_max) {
+    state.postponed_reads.emplace_back(first, std::move(reply));
+  } else {
+    log::error("agent.log: failed to read the Raft log for a follower; a "
+               "snapshot will replace these entries: {}",
+               entries.failure().text);
+    reply.deliver(stored_entries{});
+  }
 }
 
 caf::error to_caf(const error& why) {
@@ -83,12 +92,17 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
   return {
       [=](at::save, const save_request& what) -> caf::result<saved> {
         auto ok = save(*self->state.files, what);
+        const bool was_full = std::exchange(self->state.is_full, !ok);
         if (ok)
           return end_of(what);
         // Everything saved before is intact, so the writer goes on. The Raft
-        // peer decides when to retry, and logs the full disk.
-        if (ok.failure().code == errc::disk_full)
+        // peer decides when to retry.
+        if (ok.failure().code == errc::disk_full) {
+          if (!was_full)
+            log::warn("agent.log: failed to save to the Raft log, retrying: {}",
+                      ok.failure().text);
           return to_caf(ok.failure());
+        }
         log::critical("agent.log: failed to write the Raft log: {}",
                       ok.failure().text);
         self->quit();
@@ -103,9 +117,14 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
                               "commit-index");
       },
       [=](at::read, log_index first) {
-        return read_entries(*self->state.files->log, first);
+        auto reply = self->make_response_promise<stored_entries>();
+        read_entries(self->state, first, reply);
+        return reply;
       },
       [=](at::read) {
+        for (auto& [first, reply] :
+             std::exchange(self->state.postponed_reads, {}))
+          read_entries(self->state, first, reply);
         auto& files = *self->state.files;
         auto room = files.disk->space(files.directory);
         process_jobs().report(data_dir_job, room, "raft");

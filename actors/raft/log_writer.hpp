@@ -19,6 +19,10 @@ struct log_writer_state {
   log_writer_state() = default;
   static inline const char* name = "log_writer";
   std::shared_ptr<log_files> files;
+  bool is_full = false;
+  /// Reads that wait for a file descriptor.
+  std::vector<std::pair<log_index, caf::typed_response_promise<stored_entries>>>
+      postponed_reads;
 };
 
 using log_writer_ptr = io::pinned_ptr<log_writer_actor, log_writer_state>;

@@ -2,8 +2,11 @@
 
 #include "http/pki/system_trust.hpp"
 
+#include <atomic>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <dlfcn.h>
 
 namespace praetor::http::client {
@@ -20,12 +23,31 @@ void load_symbol(void* library, const char* name, Function& to) {
   std::abort();
 }
 
-curl_library load() {
-  auto* library = dlopen(library_name, RTLD_NOW | RTLD_LOCAL);
-  if (!library) {
-    std::fprintf(stderr, "praetor: failed to load libcurl: %s\n", dlerror());
-    std::abort();
-  }
+// Null while the process has no file descriptor left.
+void* open_libcurl() {
+  if (auto* library = dlopen(library_name, RTLD_NOW | RTLD_LOCAL))
+    return library;
+  const char* cause = dlerror();
+  // The loader has no error codes. The text of ENFILE begins with this one.
+  if (std::strstr(cause, std::strerror(EMFILE)) != nullptr)
+    return nullptr;
+  std::fprintf(stderr, "praetor: failed to load libcurl: %s\n", cause);
+  std::abort();
+}
+
+// Fails to create any handle, as libcurl does without memory.
+constexpr curl_library unavailable_curl{
+    .easy_init = []() -> CURL* { return nullptr; },
+    .easy_cleanup = [](CURL*) {},
+    .multi_init = []() -> CURLM* { return nullptr; },
+    .slist_append = [](curl_slist*, const char*) -> curl_slist* {
+      return nullptr;
+    },
+    .slist_free_all = [](curl_slist*) {},
+    .url = []() -> CURLU* { return nullptr; },
+    .url_cleanup = [](CURLU*) {}};
+
+curl_library load(void* library) {
   curl_library all;
   load_symbol(library, "curl_global_init", all.global_init);
   load_symbol(library, "curl_free", all.free);
@@ -59,7 +81,14 @@ curl_library load() {
 } // namespace
 
 const curl_library& curl() {
-  static const curl_library library = load();
+  static std::atomic<void*> handle{nullptr};
+  if (handle == nullptr) {
+    auto* opened = open_libcurl();
+    if (opened == nullptr)
+      return unavailable_curl;
+    handle = opened;
+  }
+  static const curl_library library = load(handle);
   return library;
 }
 

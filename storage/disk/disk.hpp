@@ -17,9 +17,10 @@
 //     sync after it has no new file size to record. (A copy-on-write file
 //     system cannot keep this promise. There such a write, or the sync after
 //     it, may fail with `errc::disk_full`.)
-//   - `errc::disk_full` means that there is no space now, or that a quota is
-//     used up. Opening and reserving then change nothing and may be tried
-//     again; a write may have written some bytes, as after any error.
+//   - `errc::disk_full` means that there is no space or file descriptor now, or
+//     that a quota is used up. Opening and reserving then change nothing and
+//     may be tried again; a write may have written some bytes, as after any
+//     error.
 
 #include "protocol/base/result.hpp"
 
@@ -93,6 +94,9 @@ public:
   /// Creates the directory and its parents; no error if they exist.
   virtual status create_directory(const std::string& directory) = 0;
   virtual status sync_directory(const std::string& directory) = 0;
+  /// Lets `sync_directory` of this directory succeed without a free file
+  /// descriptor. Call it before other threads use the disk.
+  virtual status hold_directory(const std::string&) { return {}; }
   virtual result<disk_space> space(const std::string&) { return disk_space{}; }
 };
 

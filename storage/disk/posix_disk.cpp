@@ -35,6 +35,8 @@ errc code_of(int number) {
     return errc::conflict;
   case ENOSPC:
   case EDQUOT:
+  case EMFILE:
+  case ENFILE:
     return errc::disk_full;
   default:
     return errc::io;
@@ -333,8 +335,10 @@ status posix_disk::create_directory(const std::string& directory) {
     auto part = directory.substr(0, end);
     if (::mkdir(part.c_str(), directory_mode) == 0) {
       // A new directory survives a crash only if its name in the parent does.
-      if (auto synced = sync_directory(directory_of(part)); !synced)
+      if (auto synced = sync_directory(directory_of(part)); !synced) {
+        ::rmdir(part.c_str()); // a retry must sync again
         return synced;
+      }
     } else if (errno != EEXIST) {
       return failed("create directory", part);
     }
@@ -348,11 +352,26 @@ status posix_disk::create_directory(const std::string& directory) {
   return {};
 }
 
-status posix_disk::sync_directory(const std::string& directory) {
+struct posix_disk::held_directory {
+  descriptor opened;
+};
+
+status posix_disk::hold_directory(const std::string& directory) {
   auto opened = open_descriptor(directory, O_RDONLY | O_DIRECTORY);
   if (!opened)
     return opened.failure();
-  if (::fsync(opened->number()) != 0)
+  held_[directory] =
+      std::make_shared<held_directory>(held_directory{std::move(*opened)});
+  return {};
+}
+
+status posix_disk::sync_directory(const std::string& directory) {
+  auto opened = open_descriptor(directory, O_RDONLY | O_DIRECTORY);
+  auto held = held_.find(directory);
+  if (!opened &&
+      (opened.failure().code != errc::disk_full || held == held_.end()))
+    return opened.failure();
+  if (::fsync((opened ? *opened : held->second->opened).number()) != 0)
     return failed("fsync", directory);
   return {};
 }

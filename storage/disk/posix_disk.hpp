@@ -5,6 +5,8 @@
 
 #include "storage/disk/disk.hpp"
 
+#include <map>
+
 namespace praetor::storage {
 
 class posix_disk : public disk {
@@ -19,6 +21,11 @@ public:
   status create_directory(const std::string& directory) override;
   status sync_directory(const std::string& directory) override;
   result<disk_space> space(const std::string& directory) override;
+  status hold_directory(const std::string& directory) override;
+
+private:
+  struct held_directory;
+  std::map<std::string, std::shared_ptr<const held_directory>> held_;
 };
 
 /// Locks a directory for this process, through a lock on a file in it. The lock

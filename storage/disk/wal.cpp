@@ -318,6 +318,8 @@ status wal::shorten(std::size_t kept, bool with_mark) {
   if (kept > 0) {
     auto& last = segments_[kept - 1];
     auto opened = disk_->open(path_of(last.first), open_mode::existing);
+    if (!opened && opened.failure().code == errc::disk_full)
+      return opened.failure();
     if (!opened)
       return poisoned(opened.failure());
     shortened = std::move(*opened);

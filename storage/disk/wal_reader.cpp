@@ -102,6 +102,9 @@ result<std::vector<raft::entry>> wal_reader::read_durable(log_index first,
 result<recovered_wal> wal_reader::run() {
   if (auto made = disk_.create_directory(log().directory_); !made)
     return made.failure();
+  // Once a segment was created or removed, a failed sync would end the log.
+  if (auto held = disk_.hold_directory(log().directory_); !held)
+    return held.failure();
   auto segments = list_segments();
   if (!segments)
     return segments.failure();

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include <filesystem>
+#include <sys/resource.h>
 
 namespace posix_disk_test {
 
@@ -31,6 +32,45 @@ TEST_CASE("a real file gives back what was appended") {
   CHECK(*to.read_at(UINT64_MAX, 1) == "");
   CHECK(*disk.read_all(here.path("a"), 11) == "hello world");
 }
+
+// The sanitizers need descriptors of their own.
+#ifndef __SANITIZE_ADDRESS__
+template <class Action>
+errc without_descriptors(Action action) {
+  rlimit usual{};
+  REQUIRE(::getrlimit(RLIMIT_NOFILE, &usual) == 0);
+  const rlimit none{0, usual.rlim_max};
+  REQUIRE(::setrlimit(RLIMIT_NOFILE, &none) == 0);
+  const auto outcome = action();
+  REQUIRE(::setrlimit(RLIMIT_NOFILE, &usual) == 0);
+  return outcome ? errc::ok : outcome.failure().code;
+}
+
+TEST_CASE("the Raft log treats a lack of descriptors as a full disk") {
+  scratch here;
+  storage::posix_disk disk;
+  auto opened = storage::wal::open(disk, here.path("log"), {200, 100});
+  REQUIRE(opened);
+  auto& log = opened->log;
+  auto fill_segment = [&] {
+    const raft::entry next{log.last_index().next(),
+                           {1},
+                           raft::entry_kind::command,
+                           std::make_shared<const std::string>(200, 'x')};
+    return log.append({&next, 1});
+  };
+  auto truncate = [&] { return log.truncate_suffix({4}); };
+  for (int i = 0; i < 4; ++i)
+    REQUIRE(fill_segment());
+  CHECK(without_descriptors(fill_segment) == errc::disk_full);
+  CHECK(without_descriptors(truncate) == errc::disk_full);
+  CHECK(without_descriptors([&] { return log.truncate_prefix({1}); }) ==
+        errc::ok);
+  CHECK(truncate());
+  CHECK(fill_segment());
+  CHECK(without_descriptors([&] { return log.reset({9}); }) == errc::ok);
+}
+#endif
 
 TEST_CASE("a real disk tells its room") {
   scratch here;
