@@ -6,6 +6,7 @@
 #include "actors/base/host_limits.hpp"
 #include "actors/base/log_file.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/base/log_queue.hpp"
 #include "actors/base/service_manager.hpp"
 #include "actors/base/spare_blocks.hpp"
 #include "actors/base/version.hpp"
@@ -75,32 +76,31 @@ const char* yes_or_no(bool yes) {
 
 void print_banner(const agent_config& c, const node& running,
                   const http::cli::product& self) {
-  std::printf(
-      "           Version: '%s%s'\n"
-      "           Node ID: '%s'\n"
-      "         Node name: '%s'\n"
-      "        Datacenter: '%s' (Segment: '%s')\n"
-      "            Server: %s (Bootstrap: %s)\n"
-      "       Client Addr: [%s] (HTTP: %d, HTTPS: %d, gRPC: %d, DNS: %d)\n"
-      "      Cluster Addr: %s (LAN: %d, WAN: %d)\n"
-      "           Encrypt: Gossip: %s, TLS-Outgoing: %s, TLS-Incoming: %s, "
-      "Auto-Encrypt-TLS: %s\n\n"
+  print_with_log(fmt::format(
+      "           Version: '{}{}'\n"
+      "           Node ID: '{}'\n"
+      "         Node name: '{}'\n"
+      "        Datacenter: '{}' (Segment: '{}')\n"
+      "            Server: {} (Bootstrap: {})\n"
+      "       Client Addr: [{}] (HTTP: {}, HTTPS: {}, gRPC: {}, DNS: {})\n"
+      "      Cluster Addr: {} (LAN: {}, WAN: {})\n"
+      "           Encrypt: Gossip: {}, TLS-Outgoing: {}, TLS-Incoming: {}, "
+      "Auto-Encrypt-TLS: {}\n\n"
       "==> Log data will now stream in as it occurs:\n\n",
-      self.consul_version.empty() ? "" : "v", self.version.c_str(),
-      running.id().c_str(), c.node_name.c_str(), c.datacenter.c_str(),
-      c.server ? "<all>" : c.segment.c_str(), yes_or_no(c.server),
-      yes_or_no(c.bootstrap), join_with(c.addresses.client, " ").c_str(),
-      c.ports.http, c.ports.https,
+      self.consul_version.empty() ? "" : "v", self.version, running.id(),
+      c.node_name, c.datacenter, c.server ? "<all>" : c.segment,
+      yes_or_no(c.server), yes_or_no(c.bootstrap),
+      join_with(c.addresses.client, " "), c.ports.http, c.ports.https,
       c.ports.grpc > 0 ? c.ports.grpc : c.ports.grpc_tls, c.ports.dns,
-      c.addresses.advertise.c_str(), lan_ports(c).serf_lan,
-      lan_ports(c).serf_wan, yes_or_no(running.encrypts_gossip()),
-      yes_or_no(c.tls.verify_outgoing), yes_or_no(c.tls.rpc.verify_incoming),
-      yes_or_no(c.tls.auto_encrypt_tls));
-  std::fflush(stdout);
+      c.addresses.advertise, lan_ports(c).serf_lan, lan_ports(c).serf_wan,
+      yes_or_no(running.encrypts_gossip()), yes_or_no(c.tls.verify_outgoing),
+      yes_or_no(c.tls.rpc.verify_incoming), yes_or_no(c.tls.auto_encrypt_tls)));
 }
 
 int fail_start(const std::string& why) {
-  std::cerr << "==> " << without_secrets(why) << "\n";
+  flush_log();
+  static_cast<void>(
+      std::fprintf(stderr, "==> %s\n", without_secrets(why).c_str()));
   return 1;
 }
 
@@ -206,7 +206,7 @@ int wait_for_end(node& running, config_reloader& reloader) {
   for (;;) {
     auto event = waiter.next();
     if (event == agent_event::dump_metrics) {
-      std::cerr << running.dump_metrics() << std::flush;
+      static_cast<void>(std::fputs(running.dump_metrics().c_str(), stderr));
       continue;
     }
     if (event == agent_event::reload || event == agent_event::files_changed) {
@@ -342,7 +342,7 @@ int run_agent(const arguments& args, const http::cli::product& self) {
   reloader.watch_certificates(*config);
   bool quiet = config->log.json;
   if (!quiet)
-    std::printf("==> Starting %s agent...\n", self.name.c_str());
+    print_with_log("==> Starting " + self.name + " agent...\n");
   auto made = make_node(*std::move(config), args, hub);
   if (!made)
     return fail_start("Error starting agent: " + made.failure().text);
@@ -359,8 +359,7 @@ int run_agent(const arguments& args, const http::cli::product& self) {
       },
       [] { end_because(has_failed_to_join); }, [] { end_because(is_broken); });
   if (!quiet)
-    std::printf("==> %s agent running!\n", self.name.c_str());
-  std::fflush(stdout);
+    print_with_log("==> " + self.name + " agent running!\n");
   notify_ready();
   auto code = wait_for_end(running, reloader);
   if (has_failed_to_join)
@@ -374,7 +373,7 @@ int run_agent(const arguments& args, const http::cli::product& self) {
   log::info("agent: Exit code: code={}", code);
   if (auto& file = running.config().pid_file; !file.empty())
     ::unlink(file.c_str());
-  std::fflush(stdout);
+  flush_log();
   // CAF's own shutdown has known races, and everything of ours has ended.
   _exit(code);
 }

@@ -1,5 +1,6 @@
 #include "actors/base/crash.hpp"
 
+#include "actors/base/log_queue.hpp"
 #include "actors/base/stack_walk.hpp"
 #include "actors/base/version.hpp"
 
@@ -7,11 +8,13 @@
 
 #include <algorithm>
 #include <atomic>
+#include <climits>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <ctime>
 #include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <unistd.h>
 
@@ -32,14 +35,33 @@ char log_path[path_bytes_max];
 std::atomic<bool> is_reporting{false};
 volatile std::sig_atomic_t fatal_signal = SIGABRT;
 
+// Drops the text if standard error stays full, and then waits no more until a
+// write has succeeded.
+ssize_t write_standard_error(void*, const char* text, std::size_t size) {
+  constexpr int wait_ms_max = 500;
+  static std::atomic<bool> is_blocked{false};
+  for (std::size_t done = 0; done < size;) {
+    pollfd output{STDERR_FILENO, POLLOUT, 0};
+    is_blocked = ::poll(&output, 1, is_blocked ? 0 : wait_ms_max) == 0;
+    if (is_blocked)
+      break;
+    const auto written = ::write(STDERR_FILENO, text + done,
+                                 std::min<std::size_t>(size - done, PIPE_BUF));
+    if (written <= 0)
+      break;
+    done += static_cast<std::size_t>(written);
+  }
+  return static_cast<ssize_t>(size);
+}
+
 struct report {
-  int files[2] = {STDERR_FILENO, -1};
+  int file = -1;
   int frame = 0;
 
   void write(const char* text) const {
-    for (int file : files)
-      if (file >= 0 && ::write(file, text, std::strlen(text)) < 0)
-        continue; // nobody is left to be told
+    write_standard_error(nullptr, text, std::strlen(text));
+    if (file >= 0 && ::write(file, text, std::strlen(text)) < 0)
+      return; // nobody is left to be told
   }
 };
 
@@ -118,9 +140,10 @@ void on_fatal(int signal, siginfo_t* about, void*) {
   fatal_signal = signal;
   std::signal(SIGALRM, [](int) { end_by(fatal_signal); });
   ::alarm(report_seconds_max);
+  flush_log();
   report to;
   if (log_path[0])
-    to.files[1] = ::open(log_path, O_WRONLY | O_APPEND | O_CLOEXEC);
+    to.file = ::open(log_path, O_WRONLY | O_APPEND | O_CLOEXEC);
   char when[32] = "";
   char thread[16] = "";
   auto now = std::time(nullptr);
@@ -150,6 +173,11 @@ void report_crashes(const std::string& log_file) {
 #endif
   if (log_file.size() < sizeof log_path)
     std::strcpy(log_path, log_file.c_str());
+  if (auto* stream = ::fopencookie(
+          nullptr, "w", {nullptr, write_standard_error, nullptr, nullptr})) {
+    static_cast<void>(std::setvbuf(stream, nullptr, _IONBF, 0));
+    stderr = stream;
+  }
   // A stack that has overflown cannot carry the handler of the main thread.
   static char spare_stack[64 * 1024];
   stack_t spare{};

@@ -9,7 +9,8 @@
 namespace praetor::actors {
 
 /// From now on a fatal signal or a failed assertion is reported before the
-/// process ends, still by that signal. `log_file` may be empty.
+/// process ends, still by that signal. `log_file` may be empty. Writes to
+/// `stderr` give up on a full pipe, which would keep a failed process alive.
 void report_crashes(const std::string& log_file);
 
 /// The qualified name in a mangled one, without parameters and template

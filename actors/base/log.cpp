@@ -1,12 +1,12 @@
 #include "actors/base/log.hpp"
 
+#include "actors/base/log_queue.hpp"
 #include "actors/base/log_record.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -14,6 +14,8 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <poll.h>
+#include <unistd.h>
 
 namespace praetor::actors {
 namespace {
@@ -103,21 +105,50 @@ private:
   std::unique_ptr<spdlog::formatter> as_json_;
 };
 
-class file_sink final : public spdlog::sinks::base_sink<std::mutex> {
+class queued_sink final : public spdlog::sinks::base_sink<std::mutex> {
 public:
-  explicit file_sink(log_file file) : file_(std::move(file)) {}
+  explicit queued_sink(std::unique_ptr<log_queue> queue)
+      : queue_(std::move(queue)) {}
+
+  void print(std::string_view text) { queue_->push(text); }
 
 protected:
   void sink_it_(const spdlog::details::log_msg& message) override {
     spdlog::memory_buf_t text;
+    if (dropped_ > 0) {
+      const auto notice = "agent: dropped log lines while the output was "
+                          "blocked: lines=" +
+                          std::to_string(dropped_);
+      formatter_->format({message.logger_name, spdlog::level::warn, notice},
+                         text);
+    }
     formatter_->format(message, text);
-    file_.write({text.data(), text.size()}, wall_now());
+    dropped_ = queue_->push({text.data(), text.size()}) ? 0 : dropped_ + 1;
   }
   void flush_() override {}
 
 private:
-  log_file file_;
+  std::unique_ptr<log_queue> queue_;
+  std::uint64_t dropped_ = 0; // since the last queued line
 };
+
+constexpr const char* standard_output_name = "standard output";
+
+// Bypasses stdio, whose lock would make other threads wait for this one.
+void write_standard_output(std::string_view text) {
+  while (!text.empty()) {
+    const auto written = ::write(STDOUT_FILENO, text.data(), text.size());
+    if (written > 0) {
+      text.remove_prefix(static_cast<std::size_t>(written));
+    } else if (written < 0 && errno == EAGAIN) {
+      pollfd output{STDOUT_FILENO, POLLOUT, 0};
+      ::poll(&output, 1, -1);
+    } else if (written == 0 || errno != EINTR) {
+      count_dropped_log_line(standard_output_name);
+      return;
+    }
+  }
+}
 
 class syslog_sink final : public spdlog::sinks::base_sink<std::mutex> {
 public:
@@ -253,12 +284,21 @@ status start_log(const log_options& options, std::shared_ptr<log_hub> hub) {
       sink->set_formatter(make_plain(plain_pattern));
     logger->sinks().push_back(std::move(sink));
   };
-  add(std::make_shared<spdlog::sinks::stdout_sink_mt>());
+  auto console = log_queue::start(standard_output_name, write_standard_output);
+  if (!console)
+    return console.failure();
+  add(std::make_shared<queued_sink>(*std::move(console)));
   if (!options.file.empty()) {
     auto file = log_file::open(options.file, options.rotation, wall_now());
     if (!file)
       return file.failure();
-    add(std::make_shared<file_sink>(*std::move(file)));
+    auto queue = log_queue::start(
+        "the log file",
+        [target = std::make_shared<log_file>(*std::move(file))](
+            std::string_view line) { target->write(line, wall_now()); });
+    if (!queue)
+      return queue.failure();
+    add(std::make_shared<queued_sink>(*std::move(queue)));
   }
   if (!options.syslog_facility.empty()) {
     auto to =
@@ -271,7 +311,15 @@ status start_log(const log_options& options, std::shared_ptr<log_hub> hub) {
   logger->flush_on(spdlog::level::trace);
   spdlog::set_default_logger(logger);
   set_log_level(options.level);
+  static_cast<void>(std::atexit([] { flush_log(); }));
   return {};
+}
+
+void print_with_log(std::string_view text) {
+  auto* console =
+      dynamic_cast<queued_sink*>(spdlog::default_logger()->sinks().at(0).get());
+  PRAETOR_ASSERT(console != nullptr);
+  console->print(text);
 }
 
 } // namespace praetor::actors

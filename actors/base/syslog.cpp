@@ -1,4 +1,6 @@
 #include "actors/base/syslog.hpp"
+
+#include "actors/base/log_queue.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <sys/socket.h>
@@ -95,8 +97,8 @@ void syslog_writer::write(int severity, std::string_view line) {
                   MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
   };
   // A daemon that is busy loses the line: the node must not wait for it.
-  if (!send() && errno != EAGAIN && connect())
-    send();
+  if (!send() && (errno == EAGAIN || !connect() || !send()))
+    count_dropped_log_line("syslog");
 }
 
 } // namespace praetor::actors

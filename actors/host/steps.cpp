@@ -1,6 +1,7 @@
 #include "actors/host/steps.hpp"
 
 #include "actors/base/log.hpp"
+#include "actors/base/log_queue.hpp"
 #include "actors/config/identity_files.hpp"
 #include "actors/config/local_api.hpp"
 #include "actors/config/template.hpp"
@@ -52,7 +53,9 @@ status obtain_identity(const http::cli::host_setup& setup,
   options.json = config.log.json;
   if (auto ok = start_log(options, std::make_shared<log_hub>()); !ok)
     return ok;
-  return join_cluster(config, *setup.token, events, setup.timeout);
+  auto joined = join_cluster(config, *setup.token, events, setup.timeout);
+  flush_log();
+  return joined;
 }
 
 // Other users could otherwise replace the private subdirectories.

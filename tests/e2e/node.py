@@ -231,7 +231,22 @@ class Node:
         self.kill()
         shutil.rmtree(self.home, ignore_errors=True)
 
+    def is_logging(self):
+        """Whether a thread is writing queued lines."""
+        if not self.process or self.process.poll() is not None:
+            return False
+        with contextlib.suppress(OSError):
+            for thread in os.scandir(f"/proc/{self.process.pid}/task"):
+                stat = pathlib.Path(thread, "stat").read_text()
+                if "(praetor-log) R" in stat or "(praetor-log) D" in stat:
+                    return True
+        return False
+
     def log(self):
+        """Includes the lines of the requests that were answered so far."""
+        deadline = time.monotonic() + 1
+        while self.is_logging() and time.monotonic() < deadline:
+            time.sleep(0.001)
         return self.log_path.read_text(errors="replace")
 
     def check_alive(self):

@@ -6,6 +6,7 @@
 #include "actors/base/host_limits.hpp"
 #include "actors/base/lab_machine.hpp"
 #include "actors/base/log_file.hpp"
+#include "actors/base/log_queue.hpp"
 #include "actors/messages/common_jobs.hpp"
 #include "actors/metrics/process.hpp"
 #include "protocol/base/public_text.hpp"
@@ -22,6 +23,11 @@ constexpr job_kind log_file_job{
     .name = "log-file",
     .problem = "Failed to write the log file",
     .advice = "Check the free space and the disk of log_file.",
+    .grace = {}};
+constexpr job_kind log_output_job{
+    .name = "log-output",
+    .problem = "Failed to write the log",
+    .advice = "Check the program or the disk that receives the log.",
     .grace = {}};
 constexpr job_kind raft_log_job{
     .name = "raft-log",
@@ -77,6 +83,12 @@ health::usage descriptor_usage() {
   return {count == 0 ? limit : count, limit};
 }
 
+const char* raft_log_shortage() {
+  // Counting needs a descriptor itself.
+  return open_descriptors() == 0 ? "no file descriptor is left"
+                                 : "the disk is full";
+}
+
 } // namespace
 
 std::vector<job_record> current_jobs(const agent_context& context) {
@@ -110,11 +122,12 @@ health::agent_problem problem_of(const job_record& job, instant now) {
 void poll_job_states(const agent_context& context) {
   auto& jobs = context.published->jobs;
   jobs.report(log_file_job, last_log_file_write());
+  jobs.report(log_output_job, log_output_status());
   if (!context.config().server)
     return;
   const auto& disk = context.published->disk;
   report_job_state(jobs, raft_log_job, disk.is_full() || disk.is_stalled(),
-                   disk.is_full() ? "the disk is full" : "a write is stalled");
+                   disk.is_full() ? raft_log_shortage() : "a write is stalled");
   report_job_state(jobs, raft_snapshot_job, disk.is_snapshot_failing(),
                    "the Raft log keeps growing");
   poll_peerings(*context.published);
