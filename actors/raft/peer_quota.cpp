@@ -125,12 +125,11 @@ void reap_for_space(raft_peer_ptr self, const storage::state& current) {
   auto upto = std::exchange(state.reapable, storage::newest_index(current));
   const std::uint64_t quota = state.readers->quota.lowest;
   auto used = storage::state_memory(current);
-  const auto space = storage::uncontended_bytes(quota);
   auto is_ripe = [&](const auto& shard) {
     return shard.oldest_tombstone() <= upto;
   };
   if (state.leads && !state.refused_save && is_near_quota(used, quota) &&
-      storage::tombstone_bytes(current) > space - std::min(space, used) &&
+      storage::tombstone_bytes(current) > quota - std::min(quota, used) &&
       std::ranges::any_of(current.shards, is_ripe) &&
       append_own(state, model::reap_tombstones{upto}))
     flush_soon(self);

@@ -39,15 +39,17 @@ void quota_ledger::step_down() {
 
 bool quota_ledger::admits(const growth& write) const {
   auto total = used() + write.bytes;
-  if (write.bytes == 0 || total <= uncontended_bytes(quota_))
+  if (write.bytes == 0 || total <= quota_)
     return true;
   // The pending writes may all be this owner's.
-  const auto held = std::min(write.owner_bytes + pending_, quota_);
+  const auto held = std::min(write.owner_bytes + pending_, quota_ / 4 * 3);
   // The first term lets each further leak take only a fifth of what is left.
-  // The second one orders the large owners. Their sum is at most a quarter.
-  auto headroom = std::min(4 * held, quota_ / 16 * 3) + (held / 16);
-  if (write.kind == growth_kind::upkeep && !write.adds_records)
-    headroom /= 2;
+  // The second one orders the large owners. Their sum is at most an eighth.
+  auto headroom = std::min(4 * held, quota_ / 32 * 3) + (held / 24);
+  // A full owner can still take locks, but a leak of them gains little.
+  if (write.kind == growth_kind::upkeep)
+    headroom -= write.adds_records ? std::min(headroom / 2, quota_ / 128)
+                                   : headroom / 2;
   const auto reserve = quota_ / (write.kind == growth_kind::essential ? 4 : 8);
   return total + headroom <=
          quota_ + reserve + (write.kind == growth_kind::ordinary ? 0 : excess_);

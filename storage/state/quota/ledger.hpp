@@ -3,8 +3,9 @@
 // Decides on the leader whether a write fits into the storage quota. A write
 // counts from its proposal, so concurrent writers cannot share the same space.
 //
-// The more an owner holds, the more space it must leave below the hard limit.
-// So the largest owner is rejected first, and the smaller ones still have room.
+// Every write within the quota is admitted. Above it, the more an owner holds,
+// the more space it must leave below the hard limit. So the largest owner is
+// rejected first, and the smaller ones still have room.
 
 #include "protocol/base/ids.hpp"
 
@@ -30,11 +31,6 @@ struct growth {
   std::string owner = {};
   bool adds_records = true;
 };
-
-/// Up to this size of the data, no owner is rejected.
-constexpr std::uint64_t uncontended_bytes(std::uint64_t quota) {
-  return quota - (quota / 8);
-}
 
 /// The quota of a server that can use `memory` bytes.
 std::uint64_t default_quota(std::uint64_t memory);

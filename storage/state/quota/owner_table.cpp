@@ -41,6 +41,13 @@ std::string name_pattern(std::string_view name) {
   return std::string(head.begin(), is_numbered_word ? digit : word) + '*';
 }
 
+// People choose names such as "team1" and "k8s".
+std::string name_unless_generated(std::string_view name) {
+  const auto digits =
+      std::ranges::count_if(name, [](char c) { return c >= '0' && c <= '9'; });
+  return digits <= 2 ? bounded_name(name) : name_pattern(name);
+}
+
 record_owner named_owner(record_kind kind, std::string_view name) {
   return {kind, name_pattern(name), bounded_name(name)};
 }
@@ -63,7 +70,7 @@ std::string login_identity(const model::acl_token& token) {
     if (link.variables)
       consider(link.variables->name);
   if (!lowest.empty())
-    return name_pattern(lowest);
+    return name_unless_generated(lowest);
   // Teams may share some of their roles and policies.
   auto links = token.roles;
   links.insert(links.end(), token.grants.policies.begin(),
@@ -138,7 +145,7 @@ record_owner owner_of_key(std::string_view key) {
   auto name = bounded_name(key.substr(0, first)) + '/';
   key.remove_prefix(first + 1);
   if (auto second = key.find('/'); second != std::string_view::npos)
-    name += name_pattern(key.substr(0, second)) + '/';
+    name += name_unless_generated(key.substr(0, second)) + '/';
   return {record_kind::key, std::move(group) + '/', std::move(name)};
 }
 
