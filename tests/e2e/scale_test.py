@@ -147,7 +147,7 @@ def serve_crowd(node, sources):
 
 @test("10,000 clients of 50 addresses stay, watch, and are answered at once")
 def many_addresses(binary):
-    allow_files(CLIENTS + SPARE_FILES)
+    allow_files(CLIENTS * 4 // 3 + SPARE_FILES)
     node = Node(binary, "-log-level=info").start()
     # The test's own requests come from another address.
     serve_crowd(node, [random_address()
@@ -156,7 +156,7 @@ def many_addresses(binary):
 
 @test("10,000 clients of one address are served where the limit is raised")
 def one_address(binary):
-    allow_files(CLIENTS + SPARE_FILES)
+    allow_files(CLIENTS * 4 // 3 + SPARE_FILES)
     node = Node(binary, "-log-level=info", config={
         "limits": {"http_max_conns_per_client": CLIENTS + 10}}).start()
     serve_crowd(node, [random_address()])

@@ -82,8 +82,11 @@ void identify_connection(http_session_state& session, const open_request& call,
                          const std::string& token) {
   const auto& services = *session.services;
   if (!services.has_no_state || token.empty() ||
-      !client_memory().has_many_connections() ||
-      session.usage.client() == client_of(token, {}) ||
+      !client_memory().has_many_connections())
+    return;
+  // Another connection may have resolved the token since this one was charged.
+  session.has_charged_input = true;
+  if (session.usage.client() == client_of(token, {}) ||
       !services.access->must_ask(token))
     return;
   when_known(call, services, token, [&session, call, token] {
