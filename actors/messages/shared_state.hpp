@@ -68,10 +68,11 @@ struct shared_state {
            raft.current_leadership()->has_remote_leader();
   }
 
-  /// The condition by which client agents choose their server.
+  /// The condition by which client agents choose their server. All servers
+  /// apply the same commands, so a short backlog does not count.
   bool is_current(instant now) const {
-    return raft.is_current(now) && !is_lagging_follower() &&
-           !shutdown.is_draining();
+    return raft.is_current(now - std::min(raft.apply_lag(), replica_grace)) &&
+           !is_lagging_follower() && !shutdown.is_draining();
   }
 };
 

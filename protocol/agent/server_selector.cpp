@@ -17,7 +17,7 @@ constexpr span quorum_probe_repeat = std::chrono::seconds(1);
 constexpr span server_failure_memory = std::chrono::seconds(30);
 // A move is futile if the next server fails within this time. The fault is then
 // probably the agent's own link, or the load that moves with it.
-constexpr span futile_move_time = std::chrono::seconds(1);
+constexpr span futile_move_time = std::chrono::milliseconds(1200);
 constexpr int futile_moves_max = 5;
 
 // What a distant server needs for a response with one retransmission.
@@ -281,8 +281,11 @@ void server_selector::search(record& failing, test_of which, instant now) {
       continue;
     const auto& probed = other->*which;
     if (probed.result == grade::passed && probed.answered_at >= since &&
-        !is_silent(*other, which, now))
+        !is_silent(*other, which, now)) {
+      if ((is_quorum ? other->status : other->quorum).failing_since)
+        continue;
       return abandon(failing, *other, which, now);
+    }
     if (may_probe)
       probe(*other, is_quorum ? probe_kind::quorum : probe_kind::status, now);
     if (probed.awaited && !probed.is_bad() &&
@@ -307,9 +310,17 @@ void server_selector::abandon(record& failing, const record& better,
   const bool is_quorum = which == &record::quorum;
   if (is_quorum && now - better.quorum.answered_at < quorum_skew)
     return;
+  // Both may have recovered from a common cause, such as an election.
+  if (auto& own = failing.*which;
+      !failing.is_abandoned && !is_silent(failing, which, now) &&
+      own.answered_at < (better.*which).answered_at - quorum_skew) {
+    own.retry_at = now;
+    return probe(failing, is_quorum ? probe_kind::quorum : probe_kind::status,
+                 now);
+  }
   if (failing.id == chosen_) {
     const auto since = (failing.*which).failing_since.value_or(now);
-    const int futile = moved_at_ > since - futile_move_time
+    const int futile = moved_at_ > since - futile_move_time * fleet_factor()
                            ? std::min(futile_moves_ + 1, futile_moves_max)
                            : 0;
     if (now < better.avoided_until &&

@@ -227,6 +227,11 @@ read_for_agent(rpc_server_ptr self, const std::string& node,
   auto& with = *self->state.with;
   return read_with_token<node_slice>(
       self, node, token, [=, &with]() -> node_slice {
+        // The agent would take tags that it has replaced for an override.
+        if (const auto& source = with.readers->source();
+            !source.is_current(with.time->now()) &&
+            source.raft.current_leadership()->has_remote_leader())
+          return {no_leader(), {}};
         auto who = is_trusted_agent(with, token) ? model::rights()
                                                  : rights_of(with, token);
         if (!who)

@@ -97,6 +97,7 @@ struct server_client_state : server_client_parts {
     bool is_canceled = false;
     bool requires_current = false; // in its latest attempt
     int stale_refusals = 0;
+    int moves = 0;
     bool may_time_out = true; // false for blocking queries and large transfers
     std::uint64_t ticket = 0; // of a forwarded HTTP request
     std::function<void(const std::shared_ptr<job>&)> send;

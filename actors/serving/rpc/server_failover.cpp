@@ -13,6 +13,8 @@ using job_pace = server_client_state::pace;
 
 // A read that takes longer than this may be waiting for a change.
 constexpr span quick_read_time = std::chrono::seconds(1);
+// A read may itself be what silences its servers.
+constexpr int read_moves_max = 2;
 constexpr std::size_t upload_bytes_min = std::size_t{1} << 20;
 
 // A server returns a withdrawn write that still waits for a leader, and lets
@@ -42,6 +44,10 @@ bool move_reads(server_client_ptr self, const node_id& id) {
   auto& state = self->state;
   auto is_movable = [&](server_client_state::attempt& sent) {
     if (sent.server != id || sent.request->expected == job_pace::transfer)
+      return false;
+    if (sent.request->expected == job_pace::quick &&
+        sent.request->changes_nothing &&
+        sent.request->moves++ >= read_moves_max)
       return false;
     if (!std::exchange(sent.is_withdrawn, true))
       withdraw(self, sent.request->ticket);

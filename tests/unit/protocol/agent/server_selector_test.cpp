@@ -113,6 +113,17 @@ TEST_CASE_FIXTURE(selecting, "an abandoned server is avoided although it "
   CHECK_FALSE(is_chosen_within(2 * server_selector::avoidance_min - 5s));
 }
 
+TEST_CASE_FIXTURE(selecting, "a common recovery causes no move") {
+  selector.set_agents(5000);
+  for (int election = 0; election < 5; ++election) {
+    set_all(leaderless);
+    pass(2s);
+    set_all(current);
+    pass(10s);
+  }
+  CHECK(moves == 0);
+}
+
 TEST_CASE_FIXTURE(selecting, "an avoided server is better than none") {
   conditions[first] = behind;
   pass(5s);
