@@ -55,7 +55,8 @@ void core::track_disk_stall(instant now) {
     if (stall->last_lag < disk_lag_min)
       stall.reset();
     // Only the next write shows whether the disk has recovered.
-    else if (saved_ == log_.last_index() && !is_transferring())
+    else if (saved_ == log_.last_index() && !is_transferring() &&
+             now - stall->since < disk_stall_max)
       append(entry_kind::noop, nullptr);
   }
   if (commit_ <= saved_)
@@ -73,8 +74,10 @@ void core::transfer_if_disk_stalls(instant now) {
   if (!stall || now - stall->since < disk_stall_max || is_transferring())
     return;
   // The other disks may have stalled since, and then an election cannot help.
-  if (!stall->probe || *stall->probe <= saved_ ||
-      now - stall->probe_committed_at.value_or(now) >= disk_stall_max) {
+  // A probe alone is repeated only on a hung disk, or the no-ops would not end.
+  if (!stall->probe ||
+      (now - stall->probe_committed_at.value_or(now) >= disk_stall_max &&
+       (log_.last_index() > *stall->probe || saved_.next() < *stall->probe))) {
     stall->probe = append(entry_kind::noop, nullptr);
     stall->probed_at = now;
     stall->probe_committed_at.reset();
@@ -85,7 +88,7 @@ void core::transfer_if_disk_stalls(instant now) {
   stall->probe_committed_at = committed_at;
   const auto lag =
       std::max(stall->last_lag, now - stall->behind_since.value_or(now));
-  if (now - committed_at >= disk_resume_skew &&
+  if (saved_ < *stall->probe && now - committed_at >= disk_resume_skew &&
       committed_at - stall->probed_at <= lag / disk_lag_divisor)
     (void)transfer_leadership({});
 }

@@ -79,6 +79,7 @@ TEST_CASE_FIXTURE(stalled_leader, "a leader stays beside disks that are not "
     followers_saved = server.core.last_index();
     sync(600ms, false);
   }
+  CHECK(server.core.last_index().value < 8); // the no-ops have ended
   CHECK_FALSE(has_transferred);
 }
 
