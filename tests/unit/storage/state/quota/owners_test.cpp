@@ -63,8 +63,9 @@ std::vector<std::pair<std::string, writer>> leaks() {
        }},
       {R"(prepared queries for service "job")",
        [](int n) {
-         return model::query_put{
-             {.id = uuid_of(n), .wanted = {.service = "job"}}};
+         return model::query_put{{.id = uuid_of(n),
+                                  .name = letters_of(n),
+                                  .wanted = {.service = "job"}}};
        }},
   };
 }
