@@ -86,8 +86,7 @@ std::vector<finding> world_model::compare(const stored_data& data,
       add("a healthy instance does not pass");
     } else if (can_register && listed->tag != running.tag &&
                !running.has_restored_tag) {
-      add("an instance has its former role",
-          running.has_unsynced_tag ? "lost_role" : "");
+      add("an instance has its former role");
     }
   }
   if (auto counts = count_web(data); counts.passing > 0 && counts.held > 0)
@@ -119,9 +118,7 @@ world_model::check_change(const stored_data& before,
     if (running->second.has_always_passed || running->second.failed_for_outage)
       return finding{"the check of a working instance became critical",
                      describe(key),
-                     running->second.failed_for_outage ? "outage_echo"
-                     : running->second.is_new          ? "reordered_sync"
-                                                       : ""};
+                     running->second.failed_for_outage ? "outage_echo" : ""};
   }
   return std::nullopt;
 }

@@ -31,12 +31,8 @@ struct process {
   bool has_always_passed = true;
   bool failed_for_outage = false; // its last probe found no leader
   std::string token = {};         // of its last acknowledged registration
-  /// The catalog had another tag when the agent acknowledged this one.
-  bool has_unsynced_tag = false;
   /// A restore has since given the catalog a tag, which overrides this one.
   bool has_restored_tag = false;
-  /// Its first registration, with the initial status, may still be under way.
-  bool is_new = true;
 };
 
 struct host_condition {

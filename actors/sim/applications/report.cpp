@@ -9,9 +9,6 @@ namespace praetor::actors::sim {
 std::span<const known_failure> known_failures() {
   static constexpr known_failure failures[] = {
       {"lagging_server", "a server that has fallen behind seems current"},
-      {"late_sync", "a failed sync waits for the next anti-entropy run"},
-      {"reordered_sync", "a registration overwrites a later result"},
-      {"lost_role", "the catalog overwrites a tag that it has not received"},
       {"hung_write", "a write gets no response from a running agent"},
       {"shared_quota", "one team's leak keeps out another's instances"},
       {"outdated_answer", "a saved answer is older than another of its host"},

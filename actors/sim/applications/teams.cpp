@@ -6,8 +6,7 @@ namespace praetor::actors::sim::apps {
 namespace {
 
 constexpr span heartbeat_interval = 4s;
-constexpr span sync_time_max = 5s;       // once the agent reaches a leader
-constexpr span command_delay_max = 1min; // through outages and paused servers
+constexpr span sync_time_max = 5s; // once the agent reaches a leader
 
 std::string registration_of(const std::string& id, const process& running) {
   auto rest =
@@ -117,27 +116,18 @@ instance_key teams::launch(const std::string& service, std::size_t host) {
   if (service == job)
     write_files(host);
   set_health(key, true);
-  if (service == job)
-    site_.cluster.time.after(command_delay_max, [this, key] {
-      site_.model.processes.at(key).is_new = false;
-    });
   return key;
 }
 
 void teams::announce(const instance_key& key) {
   auto& running = site_.model.processes.at(key);
-  auto on_success = [this, key, &running, tag = running.tag,
+  auto on_success = [this, key, &running,
                      restores = site_.past.restores](const std::string& token) {
     const auto& listed = site_.past.data.latest().instances;
     running.token = token;
-    running.has_unsynced_tag = running.has_unsynced_tag ||
-                               !listed.contains(key) ||
-                               listed.at(key).tag != tag;
     running.has_restored_tag = restores != site_.past.restores;
     if (!listed.contains(key))
       expect_sync(key);
-    site_.cluster.time.after(listed.contains(key) ? 1s : command_delay_max,
-                             [&running] { running.is_new = false; });
   };
   call(key, {"service/register", registration_of(key.second, running),
              account::deployer, on_success});
@@ -151,7 +141,7 @@ void teams::expect_sync(const instance_key& key) {
         site_.past.rights.latest().contains(running.token) &&
         !site_.past.data.latest().instances.contains(key))
       site_.note("progress", {"a registration waits although a leader responds",
-                              describe(key), "late_sync"});
+                              describe(key)});
   };
   send_http(site_.cluster, key.first,
             {"GET", "/v1/catalog/nodes?consistent", secret_of(account::files)},
@@ -255,9 +245,6 @@ std::vector<finding> teams::compare() const {
 }
 
 void teams::repair() {
-  for (const auto& key : instances_of(database))
-    if (std::exchange(site_.model.processes.at(key).has_unsynced_tag, false))
-      announce(key);
   for (auto& [host, condition] : site_.model.hosts) {
     if (!std::exchange(condition.has_bad_definition, false))
       continue;
