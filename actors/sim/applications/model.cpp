@@ -67,7 +67,6 @@ std::vector<finding> world_model::compare(const stored_data& data,
       findings.push_back(
           {rule, describe(entry.first), obstacle.empty() ? cause : obstacle});
     };
-    const std::string_view quota = has_leak ? "shared_quota" : "";
     auto found = data.instances.find(key);
     const auto* listed =
         found == data.instances.end() ? nullptr : &found->second;
@@ -78,10 +77,9 @@ std::vector<finding> world_model::compare(const stored_data& data,
         add("the catalog has a deregistered instance");
     } else if (listed == nullptr || listed->address != running.address) {
       if (can_register && (listed != nullptr || running.is_healthy))
-        add("the catalog lacks a registration", quota);
+        add("the catalog lacks a registration");
     } else if (listed->is_passing && !is_serving(key)) {
-      add("a failed instance passes",
-          hosts.at(key.first).is_disk_full ? quota : "");
+      add("a failed instance passes");
     } else if (!listed->is_passing && is_serving(key)) {
       add("a healthy instance does not pass");
     } else if (can_register && listed->tag != running.tag &&

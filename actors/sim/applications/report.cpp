@@ -10,7 +10,6 @@ std::span<const known_failure> known_failures() {
   static constexpr known_failure failures[] = {
       {"lagging_server", "a server that has fallen behind seems current"},
       {"hung_write", "a write gets no response from a running agent"},
-      {"shared_quota", "one team's leak keeps out another's instances"},
       {"outdated_answer", "a saved answer is older than another of its host"},
       {"outdated_view", "a view lacks a change that its host has seen"},
       {"silent_view", "a view's age omits the time that its server is silent"},

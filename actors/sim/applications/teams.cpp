@@ -136,8 +136,7 @@ void teams::announce(const instance_key& key) {
 void teams::expect_sync(const instance_key& key) {
   auto check = [this, key] {
     const auto& running = site_.model.processes.at(key);
-    if (running.is_registered && !site_.model.has_leak &&
-        site_.cluster.leader() &&
+    if (running.is_registered && site_.cluster.leader() &&
         site_.past.rights.latest().contains(running.token) &&
         !site_.past.data.latest().instances.contains(key))
       site_.note("progress", {"a registration waits although a leader responds",

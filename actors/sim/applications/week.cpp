@@ -124,8 +124,6 @@ void week::parts::converge(span stable_time) {
 void week::parts::repair(std::string_view cause) {
   if (cause == "acl_keeps_index")
     callers.restart_after_acl_changes();
-  else if (cause == "shared_quota")
-    admin.repair();
   else
     services.repair();
 }
