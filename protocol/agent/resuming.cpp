@@ -150,6 +150,10 @@ void core::resume_statuses(const check_lookup& in_catalog) {
       local_.set_status(id, own->second.status, "");
     else // the agent's token may be unable to read it, so wait for the probe
       return kind == "ttl" || kind == "alias";
+    // The own result may still be on its way, and must not be overwritten.
+    if (!uses_own && own != results_.by_check.end() &&
+        own->second.status != check.record.status)
+      return false;
     record_result(check);
     if (kind == "ttl")
       out_.start.push_back(id); // continues the TTL of that report

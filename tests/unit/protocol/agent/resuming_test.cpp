@@ -60,11 +60,11 @@ struct restarted {
     return chosen;
   }
 
-  // Every check is passing in the catalog.
-  void read_catalog() {
-    agent.resume_statuses([this](const std::string& id) {
+  // Every check has this status in the catalog.
+  void read_catalog(const char* listed = "passing") {
+    agent.resume_statuses([this, listed](const std::string& id) {
       auto record = agent.local().checks.at(id).record;
-      record.status = "passing";
+      record.status = listed;
       record.output = "before";
       return std::make_shared<const model::check>(std::move(record));
     });
@@ -136,6 +136,14 @@ TEST_CASE("a check resumes the agent's own result, not that of the catalog") {
         host.read_catalog();
         CHECK(host.status(check.id) == last);
       }
+}
+
+TEST_CASE("a result that reaches the catalog after a restart is not undone") {
+  restarted host({probe("a")}, true, results_after(probe("a"), "passing"));
+  host.read_catalog("critical");
+  CHECK(host.status("a") == "critical");
+  host.read_catalog();
+  CHECK(host.status("a") == "passing");
 }
 
 TEST_CASE("a result applies only to the definition that it is from") {
