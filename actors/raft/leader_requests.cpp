@@ -166,8 +166,9 @@ void send_on(leader_client_ptr self, Atom kind,
     if constexpr (std::is_same_v<Question, remote_request>)
       unwatch(self, job->what.ticket);
     // A blocking query has spent its time with a leader.
-    if (was_sent && job->losses++ < lost_questions_max)
-      job->until = wait_end(self->state);
+    if constexpr (std::is_same_v<Question, remote_request>)
+      if (was_sent && is_read(job->what) && job->losses++ < lost_questions_max)
+        job->until = wait_end(self->state);
     if (job->changes_nothing || !was_sent)
       return wait();
     refuse(job->promise,
@@ -212,9 +213,11 @@ begin_forwarding(leader_client_ptr self, Atom kind, const Question& what,
     if constexpr (std::is_same_v<Question, remote_request>)
       min_index = min_index_of(what);
     job->sender_takes_state_index = min_index.has_value();
+    // A leader with a slow disk may be behind what this server has served.
+    const auto& own = *self->state.readers;
     set_min_index(job->what,
-                  std::max(min_index.value_or(0),
-                           self->state.readers->raft.relayed_index()));
+                  std::max({min_index.value_or(0), own.raft.relayed_index(),
+                            own.state.newest().shared()->applied}));
   }
   send_on(self, kind, job);
   return job->promise;

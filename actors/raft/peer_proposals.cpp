@@ -13,6 +13,14 @@
 namespace praetor::actors {
 namespace {
 
+constexpr job_kind raft_commit_job{
+    .name = "raft-commit",
+    .problem = "The leader cannot commit writes",
+    .advice = "Check the disks of all servers, and the network between them.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = 2 * write_stall_max};
+
 void refuse(outcome_promise& promise, error why) {
   model::outcome refused;
   refused.failure = std::move(why);
@@ -225,13 +233,23 @@ void expire_stuck_writes(raft_peer_ptr self) {
     state.writes_moved_at = now;
   if (now - state.writes_moved_at < write_stall_max)
     return;
+  auto overdue = state.core->commit_index();
+  for (const auto& batch : state.proposed)
+    if (now - batch.since >= write_stall_max)
+      overdue = batch.upto;
+  if (state.proposers.upper_bound(applied)->first > overdue)
+    return;
+  state.readers->jobs.fail(raft_commit_job,
+                           "no entry for " + format_duration(write_stall_max));
   fail_proposers_if(
       state,
       fail(errc::in_doubt, "timed out committing log: the servers have saved "
                            "no write for " +
                                format_duration(write_stall_max) +
                                "; this one may still be applied"),
-      [&](log_index index, term) { return is_undecided(state, index); });
+      [&](log_index index, term) {
+        return applied < index && index <= overdue;
+      });
 }
 
 void fail_proposers(raft_peer_ptr self, const char* why) {
