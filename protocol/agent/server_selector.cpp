@@ -282,9 +282,13 @@ void server_selector::search(record& failing, test_of which, instant now) {
     const auto& probed = other->*which;
     if (probed.result == grade::passed && probed.answered_at >= since &&
         !is_silent(*other, which, now)) {
-      if ((is_quorum ? other->status : other->quorum).failing_since)
-        continue;
-      return abandon(failing, *other, which, now);
+      // The other test would move the agent straight back.
+      if (is_quorum ? grade_of(*other, now) >= grade_of(failing, now)
+                    : !other->quorum.failing_since)
+        return abandon(failing, *other, which, now);
+      if (is_quorum)
+        probe(*other, probe_kind::status, now);
+      continue;
     }
     if (may_probe)
       probe(*other, is_quorum ? probe_kind::quorum : probe_kind::status, now);

@@ -1,10 +1,12 @@
 #include "actors/serving/rpc/agent_rpc.hpp"
 
 #include "actors/raft/leader_requests.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "http/records/definitions/later_records.hpp"
 #include "protocol/base/errors.hpp"
+#include "protocol/base/strings.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -112,6 +114,32 @@ void with_author(const open_request& call, rpc_server_ptr self,
   });
 }
 
+// A command that waited for a leader could undo what its agent has since sent
+// to another server. So it waits here, where the agent can withdraw it.
+void with_leader(const open_request& call, rpc_server_ptr self,
+                 const proposal& command, const std::function<void()>& then) {
+  auto& with = *self->state.with;
+  const auto& source = with.readers->source();
+  if (source.is_lagging_follower() || source.raft.is_backlogged() ||
+      (source.raft.is_current(with.time->now()) &&
+       source.raft.current_leadership()->leader_known))
+    return then();
+  auto& waiting = self->state.calls.at(call.number);
+  waiting.awaits_leader = true;
+  if (self->state.numbers.emplace(ticket_of(command), call.number).second)
+    waiting.ticket = ticket_of(command);
+  auto resume = [=](const read_index_reply& reply) {
+    self->state.numbers.erase(
+        std::exchange(self->state.calls.at(call.number).ticket, 0));
+    if (reply.failure.code == errc::ok)
+      then();
+    else
+      refuse(call, reply.failure);
+  };
+  request(self, with.cluster, at::read::value, read_mode::lease)
+      .then(if_awaited<read_index_reply>(call, resume), answer_failure(call));
+}
+
 // -- reads --------------------------------------------------------------------
 
 node_slice slice_of(const model::node_info& records) {
@@ -154,6 +182,10 @@ remote_entries run_remote_query(const serving_parts& with,
 }
 
 } // namespace
+
+std::uint64_t ticket_of(const proposal& command) {
+  return fnv1a(*command.data) | 1U;
+}
 
 error publish_slice(published_state& into, const node_slice& given) {
   // An unknown agent token reads nothing. Services have tokens of their own, so
@@ -212,12 +244,14 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   write->command = logged->what;
   write->token = credentials.token;
   write->is_from_agent = true;
-  with_author(*call, self, *logged, credentials, [=, &with] {
+  auto run = [=, &with] {
     if (is_trusted_agent(with, write->token))
       send_write(*call, with, std::move(*write));
     else
       execute(*call, with, std::move(*write));
-  });
+  };
+  with_author(*call, self, *logged, credentials,
+              [=] { with_leader(*call, self, command, run); });
   return promise;
 }
 

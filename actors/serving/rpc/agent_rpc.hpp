@@ -24,4 +24,7 @@ execute_for_datacenter(rpc_server_ptr self, const remote_query& query);
 /// On a client agent: publishes a state that has only the records of its node.
 error publish_slice(published_state& into, const node_slice& given);
 
+/// An agent withdraws its command with `at::unwatch` and this ticket.
+std::uint64_t ticket_of(const proposal& command);
+
 } // namespace praetor::actors

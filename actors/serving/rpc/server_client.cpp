@@ -88,12 +88,16 @@ template <class Atom>
 caf::typed_response_promise<model::outcome>
 propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
   auto promise = self->make_response_promise<model::outcome>();
-  auto finish = [promise](const model::outcome& outcome) mutable {
+  const auto ticket = ticket_of(command);
+  auto finish = [=](const model::outcome& outcome) mutable {
+    self->state.asked.erase(ticket);
     promise.deliver(outcome);
   };
   begin_job(
       self, false,
       [=](const job_ptr& job) {
+        job->ticket = ticket;
+        self->state.asked[ticket] = {self->state.chosen().rpc_server, job};
         job->body_bytes = (*command.data).size();
         if (command.credentials && self->state.chosen().takes_agent_tokens)
           ask_first_server<model::outcome>(self, job, &server::rpc_server,

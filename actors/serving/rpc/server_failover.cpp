@@ -47,7 +47,8 @@ bool move_reads(server_client_ptr self, const node_id& id) {
       return false;
     if (sent.request->expected == job_pace::quick &&
         sent.request->changes_nothing &&
-        sent.request->moves++ >= read_moves_max)
+        (sent.request->moves++ >= read_moves_max ||
+         (sent.request->is_urgent && state.time->now() >= sent.request->until)))
       return false;
     if (!std::exchange(sent.is_withdrawn, true))
       withdraw(self, sent.request->ticket);
@@ -56,6 +57,8 @@ bool move_reads(server_client_ptr self, const node_id& id) {
   auto reads = take_attempts(state, state.attempts, is_movable);
   if (state.servers.at(id).watch_count > 0)
     for (auto& watch : take_attempts(state, state.watches, is_movable)) {
+      // A subscription ends instead, so that its view knows of the gap.
+      watch->is_canceled |= watch->until == instant{};
       watch->until = state.time->now() + state.leader_wait;
       reads.push_back(std::move(watch));
     }
@@ -205,7 +208,8 @@ void on_lost_reply(server_client_ptr self,
   bool never_left = why == caf::sec::cannot_connect_to_node ||
                     why == caf::sec::remote_lookup_failed;
   // Its time was spent with a server that was there.
-  if (!never_left && one->changes_nothing && one->losses++ < lost_questions_max)
+  if (!never_left && one->changes_nothing && !one->is_urgent &&
+      one->losses++ < lost_questions_max)
     one->until = self->state.time->now() + self->state.leader_wait;
   if (never_left || one->changes_nothing)
     return hold(self, one, unreachable_servers(self->state));

@@ -50,49 +50,6 @@ instant grouped_deadline(instant now, span wait) {
 
 // -- reading the snapshot -----------------------------------------------------
 
-bool agent_view::is_subscribed() const {
-  return fetch_ && fetch_->index > 0 &&
-         !snapshot_.stamp.ends_with(view_protocol::leaderless);
-}
-
-span agent_view::age(instant now) const {
-  if (!is_subscribed())
-    return std::max(now - confirmed_at_, span{});
-  const auto& contact = context_.settings.last_contact;
-  auto silence = now - std::max(confirmed_at_, contact ? contact() : now);
-  return silence > view_silence_max ? silence : span{};
-}
-
-span agent_view::poll_interval() const {
-  return std::clamp<span>(context_.settings.token_ttl, std::chrono::seconds(1),
-                          std::chrono::seconds(30));
-}
-
-// Whether the token may still see the snapshot.
-bool agent_view::is_readable(instant now) const {
-  if (!snapshot_.content || now >= snapshot_.valid_until)
-    return false;
-  if (age(now) <= context_.settings.token_ttl ||
-      view_protocol::rights_in(snapshot_.stamp) == view_protocol::no_acls)
-    return true;
-  // A server of an earlier release does not say when a token expires.
-  bool may_have_expired =
-      snapshot_.stamp.empty() &&
-      std::ranges::count(query_.request.headers, "X-Consul-Token",
-                         &http::header::name) > 0;
-  return !context_.settings.denies_when_down && !may_have_expired;
-}
-
-bool agent_view::is_fresh_for(const http::cache_limits& limits,
-                              instant now) const {
-  return is_readable(now) && limits.accepts(age(now));
-}
-
-bool agent_view::is_fallback_for(const http::cache_limits& limits,
-                                 instant now) const {
-  return is_readable(now) && limits.accepts_after_error(age(now));
-}
-
 view_result agent_view::miss(const view_snapshot& snapshot) const {
   return {.content = snapshot.content,
           .source = snapshot.source,
@@ -462,12 +419,15 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
               waiting.deadline, waiting.arrived_at + http::trigger_interval);
       }
   snapshot_ = std::move(reply);
-  confirmed_at_ = now;
-  if (snapshot_.source && (!snapshot_.source->leader_known ||
-                           snapshot_.source->last_contact_ms >= 1000))
-    confirmed_at_ -= std::chrono::milliseconds(
-        std::min<std::uint64_t>(snapshot_.source->last_contact_ms, UINT32_MAX));
   can_subscribe_ = query_.mode == view_mode::subscribed && snapshot_.index > 0;
+  if (!can_subscribe_ || !context_.settings.last_contact)
+    confirmed_at_ = now;
+  else if (fetch.index == 0) // `end_fetch` has dated a subscription
+    confirmed_at_ = fetch.sent_at;
+  if (const auto& source = snapshot_.source;
+      source && (!source->leader_known || source->last_contact_ms >= 1000))
+    confirmed_at_ = now - std::chrono::milliseconds(std::min<std::uint64_t>(
+                              source->last_contact_ms, UINT32_MAX));
   if (std::exchange(is_failing_, false) || fetch.index > 0)
     failures_ = 0;
   if (!can_subscribe_)
