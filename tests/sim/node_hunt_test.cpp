@@ -187,12 +187,12 @@ TEST_CASE("a hunt names the seed that ends its process" *
 TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
   const std::map<std::string_view, std::uint64_t> pinned = {
-      {"everything", 0xa03d7900e5c48746},   {"calm", 0x8b31b505eb689008},
-      {"lossy", 0x230432d776d7afb1},        {"partitions", 0x8c04060179c7ece4},
-      {"crashes", 0x44b20e4a0720d6e2},      {"disks", 0xe3ad57c982bde455},
-      {"clocks", 0xfacc70b95fb2fed1},       {"members", 0x79d22ee7a4aca5fa},
-      {"sessions", 0xd60a6b06af2c8dc7},     {"backlog", 0x6a1f4b0cdfe6482e},
-      {"applications", 0x30430a728863a139},
+      {"everything", 0x6cc12b917dde5620},   {"calm", 0xd4f4da1dbcacb908},
+      {"lossy", 0x121b593a50a75c8f},        {"partitions", 0x71fc5097d266da6c},
+      {"crashes", 0xd6d4761ef0a94e84},      {"disks", 0xff2b095376c0499f},
+      {"clocks", 0xb42bf5b0b7853e06},       {"members", 0xe27a7b204b7f0903},
+      {"sessions", 0x50fe92602d1afc37},     {"backlog", 0x04ec7845c7b6a4ac},
+      {"applications", 0xf046d00587a556d4},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

@@ -16,7 +16,7 @@ constexpr const char* common_rules =
     R"(session_prefix \"\" { policy = \"write\" })";
 constexpr const char* registration_links =
     R"("Policies": [{"Name": "register"}])";
-constexpr std::size_t leaked_value_bytes = 16384;
+constexpr std::size_t leaked_value_bytes = 65536;
 
 std::string draw_rules(prng& rng) {
   std::string rules = R"(event \"none\" { policy = \"read\" })";

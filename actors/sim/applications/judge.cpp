@@ -25,8 +25,15 @@ judge::host_memory& judge::memory_of(std::size_t host) {
 
 sent_lookup judge::begin(const lookup& query) {
   auto& memory = memory_of(query.host);
+  if (query.kind == endpoint::dns)
+    ++dns_unanswered_[query.describe()];
+  span lag{};
+  for (std::size_t server = 0; server < site_.cluster.size(); ++server)
+    if (auto state = site_.cluster.at(server).newest())
+      lag = std::max(lag, site_.past.lag_of(state->applied, site_.now()));
   return {query,
           site_.now(),
+          site_.now() - lag,
           {memory.data[query.name], memory.rights[query.token]},
           memory.queries[query.describe()],
           memory.era};
@@ -79,6 +86,10 @@ void judge::check(const sent_lookup& request, answer& received) {
     });
     if (!received.is_saved)
       earlier.push_back(received.content);
+    // A query that has timed out may have saved its late answer.
+    const auto elapsed = site_.now() - request.sent;
+    received.is_saved |= --dns_unanswered_[query.describe()] > 0 &&
+                         (elapsed < 100us || elapsed > 25ms);
   }
   auto& memory = memory_of(query.host);
   const bool is_same_era = memory.era == request.era;
@@ -126,11 +137,8 @@ void judge::blame(const sent_lookup& request, const answer& received,
   auto holds_from = [&](revision_pair oldest) {
     return explain(query, received.content, oldest).has_value();
   };
-  const auto time = admitted_time(request, received);
   const bool is_view = is_from_view(query);
   const bool is_saved_dns = query.kind == endpoint::dns && received.is_saved;
-  const bool is_stale = time < request.sent;
-  observe_nodes();
   finding wrong{{}, detail};
   if (!holds_from({})) {
     wrong.rule = "an answer was never true";
@@ -144,9 +152,6 @@ void judge::blame(const sent_lookup& request, const answer& received,
     wrong.rule = "an agent serves rights that it has seen change";
     if (is_view)
       wrong.cause = "outdated_view";
-    else if (is_stale && !received.is_saved && last_behind_ >= request.sent &&
-             query.token.front() == secret_of(account::batch).front())
-      wrong.cause = "behind_own_write";
     site_.note("permissions", wrong);
   } else {
     wrong.rule = "an answer is older than an earlier one of its host";
@@ -179,18 +184,12 @@ bool judge::is_news(const lookup& query, const answer& previous,
   return false;
 }
 
+// The write shows the rights that its server has, which may be any of them.
 void judge::on_write(const sent_lookup& request) {
   auto& memory = memory_of(request.query.host);
   auto& rights = memory.rights[request.query.token];
   if (memory.era == request.era)
-    rights = std::max(rights, site_.past.rights.at(request.sent));
-}
-
-void judge::observe_nodes() {
-  for (std::size_t server = 0; server < site_.cluster.size(); ++server)
-    if (auto state = site_.cluster.at(server).newest();
-        state && site_.past.lag_of(state->applied, site_.now()) > span{})
-      last_behind_ = site_.now();
+    rights = std::max(rights, site_.past.rights.at(request.replicated_at));
 }
 
 } // namespace praetor::actors::sim::apps

@@ -18,6 +18,7 @@ struct revision_pair {
 struct sent_lookup {
   lookup query;
   instant sent;
+  instant replicated_at; // all running servers had the entries until then
   revision_pair seen;
   revision_pair seen_by_query;
   std::size_t era = 0;
@@ -44,8 +45,6 @@ public:
                const answer& received);
   /// A server has authorized a write with the request's token.
   void on_write(const sent_lookup& request);
-  /// Call this several times per second.
-  void observe_nodes();
 
 private:
   struct host_memory {
@@ -70,7 +69,7 @@ private:
   std::map<std::size_t, host_memory> hosts_;
   /// DNS does not mark a saved answer, but it repeats an earlier one.
   std::map<std::string, std::vector<picture>> dns_answers_;
-  instant last_behind_{}; // when a running server last lacked an entry
+  std::map<std::string, int> dns_unanswered_;
 };
 
 } // namespace praetor::actors::sim::apps

@@ -18,6 +18,7 @@ stored_data copy_data(const storage::state& state) {
     instance = {record->name, record->address,
                 record->tags.empty() ? "" : record->tags.front()};
     instance.is_held = floors_of(state).holds(*record);
+    instance.has_zone = !state.catalog.node(record->node)->later_json.empty();
     for (const auto& check : checks) {
       if (check->status == "passing" || check->node != record->node ||
           (!check->service_id.empty() && check->service_id != record->id))

@@ -9,32 +9,48 @@ namespace {
 
 constexpr std::size_t addresses_without_edns = 3;
 
-bool stays_in_zone(const lookup& query, const stored_data& data) {
+enum scope : std::uint8_t { same_zone, same_region, everywhere };
+
+scope scope_of(const lookup& query, const instance_key& key,
+               const listed_instance& instance) {
+  if (!instance.has_zone)
+    return everywhere;
+  return zone_of_host(key.first) == zone_of_host(query.host) ? same_zone
+                                                             : same_region;
+}
+
+// Each scope adds one zone.
+scope widest_scope(const lookup& query, const stored_data& data) {
   if (query.kind != endpoint::dns || query.name != web || !data.prefers_zone)
-    return false;
-  int registered = 0;
-  int healthy = 0;
-  int healthy_elsewhere = 0;
-  for (const auto& [key, instance] : data.instances) {
-    if (instance.service != web)
-      continue;
-    const bool is_near = zone_of_host(key.first) == zone_of_host(query.host);
-    registered += is_near ? 1 : 0;
-    (is_near ? healthy : healthy_elsewhere) += instance.is_passing ? 1 : 0;
-  }
-  return 2 * healthy > registered && 3 * healthy >= healthy_elsewhere;
+    return everywhere;
+  int registered[3] = {};
+  int healthy[3] = {};
+  for (const auto& [key, instance] : data.instances)
+    if (instance.service == web) {
+      ++registered[scope_of(query, key, instance)];
+      healthy[scope_of(query, key, instance)] += instance.is_passing ? 1 : 0;
+    }
+  const auto [own, nearby, distant] = healthy;
+  const int other_zones = nearby > 0 && distant > 0 ? 2 : 1;
+  if (2 * own > registered[same_zone] &&
+      3 * own * other_zones >= nearby + distant)
+    return same_zone;
+  const bool has_enough = 2 * nearby > registered[same_region] &&
+                          2 * (own + nearby) > registered[same_zone] &&
+                          3 * (own + nearby) >= distant;
+  return has_enough ? same_region : everywhere;
 }
 
 std::set<std::string> addresses_for(const lookup& query,
                                     const stored_data& data) {
   std::set<std::string> addresses;
-  const bool is_zonal = stays_in_zone(query, data);
+  const auto widest = widest_scope(query, data);
   for (const auto& [key, instance] : data.instances)
     if (instance.service == query.name &&
         (query.tag.empty() || instance.tag == query.tag) &&
         (query.kind == endpoint::catalog || instance.is_passing ||
          instance.is_held) &&
-        (!is_zonal || zone_of_host(key.first) == zone_of_host(query.host)))
+        scope_of(query, key, instance) <= widest)
       addresses.insert(instance.address);
   return addresses;
 }

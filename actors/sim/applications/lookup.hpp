@@ -34,6 +34,8 @@ struct listed_instance {
   bool fails_own_check = false;
   bool is_in_maintenance = false;
   bool is_held = false;
+  /// The leader registers a returning host without it, until its agent syncs.
+  bool has_zone = true;
   bool operator==(const listed_instance&) const = default;
 };
 

@@ -85,6 +85,8 @@ std::vector<finding> world_model::compare(const stored_data& data,
     } else if (can_register && listed->tag != running.tag &&
                !running.has_restored_tag) {
       add("an instance has its former role");
+    } else if (!listed->has_zone) {
+      add("a host lacks its zone");
     }
   }
   if (auto counts = count_web(data); counts.passing > 0 && counts.held > 0)
@@ -116,7 +118,9 @@ world_model::check_change(const stored_data& before,
     if (running->second.has_always_passed || running->second.failed_for_outage)
       return finding{"the check of a working instance became critical",
                      describe(key),
-                     running->second.failed_for_outage ? "outage_echo" : ""};
+                     running->second.failed_for_outage ? "outage_echo"
+                     : running->second.is_new          ? "reordered_sync"
+                                                       : ""};
   }
   return std::nullopt;
 }

@@ -6,7 +6,8 @@ namespace praetor::actors::sim::apps {
 namespace {
 
 constexpr span heartbeat_interval = 4s;
-constexpr span sync_time_max = 5s; // once the agent reaches a leader
+constexpr span sync_time_max = 5s; // while the host's other writes succeed
+constexpr span command_delay_max = 1min; // through outages and paused servers
 
 std::string registration_of(const std::string& id, const process& running) {
   auto rest =
@@ -116,6 +117,10 @@ instance_key teams::launch(const std::string& service, std::size_t host) {
   if (service == job)
     write_files(host);
   set_health(key, true);
+  if (service == job)
+    site_.cluster.time.after(command_delay_max, [this, key] {
+      site_.model.processes.at(key).is_new = false;
+    });
   return key;
 }
 
@@ -127,27 +132,36 @@ void teams::announce(const instance_key& key) {
     running.token = token;
     running.has_restored_tag = restores != site_.past.restores;
     if (!listed.contains(key))
-      expect_sync(key);
+      expect_sync(key, site_.now());
+    site_.cluster.time.after(listed.contains(key) ? 1s : command_delay_max,
+                             [&running] { running.is_new = false; });
   };
   call(key, {"service/register", registration_of(key.second, running),
              account::deployer, on_success});
 }
 
-void teams::expect_sync(const instance_key& key) {
-  auto check = [this, key] {
-    const auto& running = site_.model.processes.at(key);
-    if (running.is_registered && site_.cluster.leader() &&
-        site_.past.rights.latest().contains(running.token) &&
-        !site_.past.data.latest().instances.contains(key))
-      site_.note("progress", {"a registration waits although a leader responds",
-                              describe(key)});
+// Writes through the same agent show for how long a sync has been possible.
+void teams::expect_sync(const instance_key& key, instant possible_since) {
+  const auto& running = site_.model.processes.at(key);
+  if (!running.is_registered ||
+      !site_.past.rights.latest().contains(running.token) ||
+      site_.past.data.latest().instances.contains(key))
+    return;
+  if (site_.now() - possible_since > sync_time_max)
+    return site_.note("progress", {"a registration waits while writes succeed",
+                                   describe(key)});
+  auto check_again = [=, this, sent = site_.now(),
+                      restores = site_.past.restores](const auto& response) {
+    const bool was_prompt =
+        response.status == 200 && site_.now() - sent < 100ms;
+    if (restores == site_.past.restores)
+      site_.cluster.time.after(was_prompt ? 250ms : 1s, [=, this] {
+        expect_sync(key, was_prompt ? possible_since : site_.now());
+      });
   };
   send_http(site_.cluster, key.first,
-            {"GET", "/v1/catalog/nodes?consistent", secret_of(account::files)},
-            [this, check](const http_response& response) {
-              if (response.status == 200)
-                site_.cluster.time.after(sync_time_max, check);
-            });
+            {"PUT", "/v1/kv/probe", secret_of(account::root), "x"},
+            check_again);
 }
 
 // A process that starts registers itself.

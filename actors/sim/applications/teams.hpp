@@ -43,7 +43,7 @@ private:
   std::string new_address();
   instance_key launch(const std::string& service, std::size_t host);
   void announce(const instance_key& key);
-  void expect_sync(const instance_key& key);
+  void expect_sync(const instance_key& key, instant possible_since);
   void set_health(const instance_key& key, bool is_healthy);
   void set_maintenance(const instance_key& key, bool is_on);
   void retire(const instance_key& key, bool deregisters);

@@ -11,7 +11,7 @@ namespace apps {
 namespace {
 
 constexpr span sample_interval = 250ms;
-constexpr std::uint64_t quota_bytes = 400'000;
+constexpr std::uint64_t quota_bytes = 1'500'000;
 
 // Members reconnect within 30 s, a cached denial lasts as long, anti-entropy
 // runs each minute, and the rarest caller pauses for 25 s.
@@ -70,7 +70,6 @@ void week::parts::on_entry() {
 }
 
 void week::parts::sample() {
-  checks.observe_nodes();
   callers.count(apps::sample_interval);
   where.cluster.time.after(apps::sample_interval, [this] { sample(); });
 }
