@@ -9,6 +9,7 @@
 
 #include "actors/messages/type_table.hpp"
 #include "actors/node/carrier.hpp"
+#include "actors/serving/outage/status_probe.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
@@ -73,6 +74,8 @@ public:
       subscribe();
     else if (phase == "deploy")
       deploy();
+    else if (phase == "gather" || phase == "leave")
+      move_all(phase == "leave");
     else
       for (auto end = steady_now() + std::stoi(phase) * 1s; steady_now() < end;)
         turn(5);
@@ -118,14 +121,16 @@ private:
 
   // -- what an agent does
 
+  void connect(std::size_t i, std::size_t k, std::size_t server) {
+    auto& one = links_[i * each_ + k];
+    one.socket = dial(servers_[server], server_port);
+    listen(one.socket, i * each_ + k);
+    write(one, io::encode(io::link_hello{all_clusters, members_.id(i), 1,
+                                         io::priority::bulk}));
+  }
   void begin(std::size_t i) {
-    for (std::size_t k = 0; k < each_; ++k) {
-      auto& one = links_[i * each_ + k];
-      one.socket = dial(servers_[(i + k) % servers_.size()], server_port);
-      listen(one.socket, i * each_ + k);
-      write(one, io::encode(io::link_hello{all_clusters, members_.id(i), 1,
-                                           io::priority::bulk}));
-    }
+    for (std::size_t k = 0; k < each_; ++k)
+      connect(i, k, (i + k) % servers_.size());
     ++connected_;
     compare(i);
     auto command = with_check(i, model::check_status::critical);
@@ -244,6 +249,27 @@ private:
       turn(5);
   }
 
+  // All agents move to the first server, or away from it, within one interval
+  // of their pings.
+  void move_all(bool is_away) {
+    auto due = steady_now();
+    for (std::size_t i = 0; i < count_; turn(1))
+      for (; i < count_ && due <= steady_now(); ++i) {
+        due += ping_interval() / count_;
+        auto& old = links_[i * each_];
+        under_way_ -= old.asked.size();
+        ::close(std::exchange(old, {}).socket);
+        connect(i, 0, is_away ? 1 + i % (servers_.size() - 1) : 0);
+        ask(i, rpc_server_name, at::call::value, make_status_probe(0));
+        fetch_view(i);
+      }
+    while (under_way_ > count_)
+      turn(5);
+  }
+  span ping_interval() const {
+    return agent::server_selector::ping_interval *
+           static_cast<int>(std::min<std::size_t>(1 + count_ / 2000, 3));
+  }
   void on_patch(std::size_t i, const remote_reply& reply) {
     took_.push_back(lag_.on_patch(i, reply, steady_now()));
     if (is_following_)
@@ -263,6 +289,11 @@ private:
           std::max(span(15s), span(1s) * agents / coordinates_per_second);
       for (auto step = pause * 3 / 2 / agents; places_.is_due(now, step);)
         tell_place(places_.count % count_);
+    }
+    while (is_following_ && probes_.is_due(now, ping_interval() / agents)) {
+      const auto i = probes_.count % count_;
+      ask(i, rpc_server_name, at::call::value, make_status_probe(0));
+      under_way_ -= links_[i * each_].asked.erase(number_ - 1); // not awaited
     }
     auto interval = io::link_limits().ping_interval;
     for (auto step = interval / 2 / std::ssize(links_);
@@ -334,8 +365,7 @@ private:
                answer->get_as<remote_reply>(0));
     else if (!is_following_)
       took_.push_back(steady_now() - from.asked.at(head->id));
-    from.asked.erase(head->id);
-    --under_way_;
+    under_way_ -= from.asked.erase(head->id);
   }
 
   static std::string fault_of(const caf::message& answer) {
@@ -363,7 +393,7 @@ private:
   std::vector<span> took_;
   deploy_lag lag_;
   bool is_following_ = false;
-  pace comparisons_, places_, pings_;
+  pace comparisons_, places_, pings_, probes_;
 };
 
 } // namespace

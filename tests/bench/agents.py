@@ -7,6 +7,7 @@ each keep a connection to every server, as those of the first release do."""
 import argparse
 import os
 import pathlib
+import signal
 import subprocess
 import time
 
@@ -61,9 +62,10 @@ def three_servers(options: argparse.Namespace) -> None:
     leader = cluster.leader()
     until("all vote", lambda: len(leader.get("/v1/status/peers")) == 3)
     memory, first_term = leader.rss(), term(leader)
+    servers = sorted(cluster.nodes, key=lambda server: server is leader)
     with subprocess.Popen(
             [PROGRAM, str(AGENTS), CONNECTIONS, random_address(),
-             *(one.address for one in cluster.nodes)],
+             *(one.address for one in servers)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE,
             text=True) as program:
         fleet = Fleet(cluster.nodes, program)
@@ -92,7 +94,11 @@ def three_servers(options: argparse.Namespace) -> None:
         time.sleep(2)
         fleet.run("100 of its instances are replaced per second", "deploy")
         equal(count(leader, "critical"), 0, "agents that seem to have failed")
-        equal(term(cluster.leader()), first_term, "the Raft term")
+        fleet.run("all move to one follower", "gather")
+        servers[0].process.send_signal(signal.SIGSTOP)
+        fleet.run("it freezes, and all leave it", "leave")
+        time.sleep(2)
+        equal(term(leader), first_term, "the Raft term")
 
 
 if __name__ == "__main__":
