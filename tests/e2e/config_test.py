@@ -40,6 +40,7 @@ def log_rotation(binary, home):
                         "log_rotate_max_files": 2}).start()
     for number in range(40):
         node.put(f"/v1/kv/key{number}", b"value")
+    node.stop()  # so that the log is no longer rotated
     until("three files", lambda: len(os.listdir(home)) == 3)
     names = sorted(os.listdir(home))
     equal(names[-1], "consul.log", "the newest file")

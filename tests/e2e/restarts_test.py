@@ -48,8 +48,10 @@ def until_passing(head, count, **options):
 
 def hold_session(head):
     """Returns a function that says whether no check has been critical since."""
+    # The gossip of -dev declares a host failed during a slow restart.
+    checks = list(statuses(head).keys() - {"serfHealth"})
     session = head.put("/v1/session/create", {
-        "Node": "worker", "Checks": list(statuses(head))}).json()["ID"]
+        "Node": "worker", "Checks": checks}).json()["ID"]
     return lambda: bool(head.get(f"/v1/session/info/{session}"))
 
 

@@ -93,7 +93,8 @@ def no_descriptors(binary, home):
                 "Interval": "1s",
                 "Method": "PUT",
                 "Body": "yes",
-                "HTTP": f"http://user:pw@{node.address}:{HTTP_PORT}/v1/kv/probed",
+                "HTTP": f"http://user:pw@{node.address}:{HTTP_PORT}"
+                "/v1/kv/probed",
             }
         ),
     )

@@ -8,7 +8,7 @@
 
 namespace praetor::storage::owners_test {
 
-constexpr std::uint64_t quota = 1U << 20;
+constexpr std::uint64_t quota = 4U << 20;
 
 std::string uuid_of(int number) {
   return std::to_string(10'000'000 + number) + "-2222-3333-4444-555555555555";
@@ -100,12 +100,12 @@ struct shared_store {
   }
 };
 
-TEST_CASE("a leak stops below the quota, is named, and leaves room") {
+TEST_CASE("a leak stops at the quota, is named, and leaves room") {
   for (const auto& [description, next] : leaks()) {
     shared_store store;
     store.leak(next);
-    CHECK(state_memory(store.current) > uncontended_bytes(quota));
-    CHECK(state_memory(store.current) < quota);
+    CHECK(state_memory(store.current) > quota - 4096);
+    CHECK(state_memory(store.current) < quota + (quota / 100));
     CHECK(largest_owners(store.current, 1).at(0).description == description);
     store.check_neighbours();
     CHECK(store.write(instance("new", 0)));
@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(shared_store, "room remains after one leak of each kind") {
 
 TEST_CASE_FIXTURE(shared_store, "a leak of unrelated names leaves room") {
   leak([](int n) { return instance(letters_of(n), n); });
-  CHECK(state_memory(current) < quota);
+  CHECK(state_memory(current) < quota + (quota / 100));
   check_neighbours();
 }
 
@@ -129,6 +129,11 @@ TEST_CASE_FIXTURE(shared_store, "a large owner can grow beside a larger one") {
     REQUIRE(write(instance("shop", ++serial)));
   leak([](int n) { return session("job", n); });
   check_neighbours();
+}
+
+TEST_CASE_FIXTURE(shared_store, "numbered teams are separate owners") {
+  leak([](int n) { return key("teams/team1/" + uuid_of(n)); });
+  CHECK(write(key("teams/team2/" + uuid_of(1))));
 }
 
 TEST_CASE_FIXTURE(shared_store, "a renamed instance moves to its new owner") {
