@@ -95,7 +95,8 @@ void server_selector::set_servers(const std::vector<node_id>& ids,
                                   instant now) {
   std::erase_if(servers_, [now](const record& server) {
     return !server.is_listed && !server.load.has_watches &&
-           !server.load.oldest_request && now >= server.avoided_until;
+           !server.load.oldest_request &&
+           now - avoidance_max >= server.avoided_until;
   });
   for (const auto& id : ids)
     if (!find(id))

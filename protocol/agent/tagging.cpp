@@ -105,9 +105,12 @@ std::set<std::string> core::adopt_tags(const repairs& wrong, instant now) {
       continue;
     if (auto lists = doubtful_tags_.find(id);
         lists != doubtful_tags_.end() &&
-        std::ranges::count(lists->second, model::without_check_tags(
-                                              tags, instance.check_tags)) > 0) {
-      mark_tags(id); // an abandoned command was applied late
+        std::erase(lists->second,
+                   model::without_check_tags(tags, instance.check_tags)) > 0) {
+      // An abandoned command was applied late. If these tags return once more,
+      // another program has set them.
+      former_tags_[id] = tags;
+      mark_tags(id);
     } else if (auto former = former_tags_.find(id);
                former != former_tags_.end() && former->second == tags) {
       outdated.insert(id);

@@ -175,6 +175,11 @@ TEST_CASE_FIXTURE(synced_host, "an abandoned command that lands is undone") {
   CHECK(comparisons == 60);
   read_role("replica");
   CHECK(sent_tags() == strings{"primary"});
+  finish(applied);
+  read_role("replica"); // perhaps from a server that is behind
+  CHECK(tags() == strings{"primary"});
+  read_role("replica");
+  CHECK(tags() == strings{"replica"});
 }
 
 TEST_CASE_FIXTURE(synced_host, "the former role needs a second comparison") {
