@@ -151,6 +151,7 @@ def leaked_records(name, bearer):
 
 def leak(agent, kind, bearer):
     for number in itertools.count():
+        check(number < 20_000, f"no {kind} was rejected")
         method, path, body = leaked_records(f"careless-{number}", bearer)[kind]
         response = agent.http(method, f"/v1/{path}", body, AS_ROOT)
         if response.status != 200:

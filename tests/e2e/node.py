@@ -237,9 +237,10 @@ class Node:
             return False
         with contextlib.suppress(OSError):
             for thread in os.scandir(f"/proc/{self.process.pid}/task"):
-                stat = pathlib.Path(thread, "stat").read_text()
-                if "(praetor-log) R" in stat or "(praetor-log) D" in stat:
-                    return True
+                with contextlib.suppress(OSError):  # this thread has ended
+                    stat = pathlib.Path(thread, "stat").read_text()
+                    if "(praetor-log) R" in stat or "(praetor-log) D" in stat:
+                        return True
         return False
 
     def log(self):

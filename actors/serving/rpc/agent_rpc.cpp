@@ -1,7 +1,6 @@
 #include "actors/serving/rpc/agent_rpc.hpp"
 
 #include "actors/raft/leader_requests.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "http/records/definitions/later_records.hpp"
@@ -128,16 +127,11 @@ void with_leader(const open_request& call, rpc_server_ptr self,
   waiting.awaits_leader = true;
   if (self->state.numbers.emplace(ticket_of(command), call.number).second)
     waiting.ticket = ticket_of(command);
-  auto resume = [=](const read_index_reply& reply) {
+  when_fresh(call, with, {}, [=] {
     self->state.numbers.erase(
         std::exchange(self->state.calls.at(call.number).ticket, 0));
-    if (reply.failure.code == errc::ok)
-      then();
-    else
-      refuse(call, reply.failure);
-  };
-  request(self, with.cluster, at::read::value, read_mode::lease)
-      .then(if_awaited<read_index_reply>(call, resume), answer_failure(call));
+    then();
+  });
 }
 
 // -- reads --------------------------------------------------------------------

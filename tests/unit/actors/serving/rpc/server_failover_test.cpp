@@ -62,6 +62,7 @@ struct fake_server {
   static remote_reply reply(error failure) {
     remote_reply response;
     response.status = failure.code == errc::ok ? 200 : 500;
+    response.body = failure.text;
     response.failure = std::move(failure);
     return response;
   }
