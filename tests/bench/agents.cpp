@@ -290,7 +290,9 @@ private:
       for (auto step = pause * 3 / 2 / agents; places_.is_due(now, step);)
         tell_place(places_.count % count_);
     }
-    while (is_following_ && probes_.is_due(now, ping_interval() / agents)) {
+    // A limit for each turn keeps a saturated generator responsive.
+    for (int left = is_following_ ? 32 : 0;
+         left > 0 && probes_.is_due(now, ping_interval() / agents); --left) {
       const auto i = probes_.count % count_;
       ask(i, rpc_server_name, at::call::value, make_status_probe(0));
       under_way_ -= links_[i * each_].asked.erase(number_ - 1); // not awaited
