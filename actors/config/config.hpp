@@ -9,6 +9,7 @@
 // that programs and operators rely on the number and nothing else speaks for
 // another one.
 
+#include "actors/config/docker_settings.hpp"
 #include "actors/config/outage_settings.hpp"
 #include "actors/config/tls_settings.hpp"
 #include "protocol/base/result.hpp"
@@ -358,8 +359,7 @@ std::optional<unsigned> file_mode(const std::string& octal);
 struct audit_settings {
   bool enabled = false;
   std::vector<audit_sink> sinks;
-  friend bool operator==(const audit_settings&,
-                         const audit_settings&) = default;
+  bool operator==(const audit_settings&) const = default;
 };
 
 /// Backups that the leader makes.
@@ -368,8 +368,7 @@ struct backup_settings {
   span interval = 1h; // what is lost at most when all servers are
   int retain = 30;    // as Consul's snapshot agent; 0: all are kept
   std::string encryption_key_file;
-  friend bool operator==(const backup_settings&,
-                         const backup_settings&) = default;
+  bool operator==(const backup_settings&) const = default;
 };
 
 struct agent_config {
@@ -419,6 +418,7 @@ struct agent_config {
   limit_settings limits;
   performance_settings performance;
   check_settings checks_policy;
+  docker_settings docker;
   telemetry_settings telemetry;
   unix_socket_settings unix_sockets;
   bool ui = false;

@@ -54,6 +54,7 @@ void take_reloadable_settings(agent_config& running, agent_config fresh) {
   running.node_meta = std::move(fresh.node_meta);
   running.recursors = std::move(fresh.recursors);
   running.dns = std::move(fresh.dns);
+  running.docker = std::move(fresh.docker);
   running.log.level = fresh.log.level;
   running.enable_debug = fresh.enable_debug;
   running.checks_policy.discard_output = fresh.checks_policy.discard_output;

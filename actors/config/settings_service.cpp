@@ -345,6 +345,17 @@ constexpr setting service_table[] = {
     FIXED("check_flap_window", config.checks_policy.flap_window,
           "Period over which the status changes of a check are counted for "
           "check_flap_limit."),
+    RELOADED("docker.register", config.docker.registers,
+             "Registers the containers that have a SERVICE_NAME label or "
+             "variable, from the engine at DOCKER_HOST or "
+             "/var/run/docker.sock."),
+    RELOADED("docker.use_container_address",
+             config.docker.use_container_address,
+             "Registers a container's own address and exposed ports instead of "
+             "its published ports."),
+    RELOADED_SECRET("docker.token", config.docker.token,
+                    "Token used to register containers. Defaults to "
+                    "acl.tokens.default."),
     FIXED("external_checks.enabled", config.checks_policy.runs_external,
           "Runs a share of the HTTP, TCP and gRPC checks that the catalog has "
           "for nodes with the metadata external-node=true."),
