@@ -115,7 +115,8 @@ constexpr documented_variable documented_variables[] = {
      "Location of the system's CA certificates, for outgoing TLS connections "
      "such as HTTPS checks."},
     {"`DOCKER_HOST`, `DOCKER_TLS_VERIFY`, `DOCKER_CERT_PATH`",
-     "Address and TLS settings of the Docker daemon, for Docker checks."},
+     "Address and TLS settings of the Docker daemon, for Docker checks and "
+     "`docker.register`."},
     {"`SHELL`", "Shell for `praetor exec` commands and for watches that use "
                 "`handler`. Defaults to `/bin/sh`."},
     {"`TMPDIR`", "Directory for the scripts that `praetor exec` sends. "
@@ -149,6 +150,7 @@ constexpr settings_topic settings_topics[] = {
      "default_query_ disable_http_ disable_kv_ discovery_ "
      "enable_debug http_ max_query_ ui_ "},
     {"Outages", "outage. "},
+    {"Docker", "docker. "},
     {"Limits", "limits. session_ "},
     {"Service mesh",
      "config_entries. connect. default_intention_ enable_central_ "},
