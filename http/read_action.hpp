@@ -43,6 +43,8 @@ struct read_action {
   std::string cache_key;
   bool is_allowed = false;    // to who asks, without another look
   bool takes_records = false; // see `rendered::records`
+  /// Not 0: a huge service is represented by the sample with this number.
+  std::uint8_t sample = 0;
 };
 
 /// An agent with `translate_wan_addrs` sends its datacenter in this header,

@@ -260,8 +260,11 @@ status check_numbers(const agent_config& config) {
     return bad_input(
         "check_flap_limit cannot be " + std::to_string(checks.flap_limit) +
         ". Must be between 0 and " + std::to_string(health::flap_limit_max));
-  if (config.server && config.outage != outage_settings())
-    return bad_input("the settings in outage apply only to client agents");
+  if (config.server &&
+      config.outage != outage_settings{.serve_default_reads =
+                                           config.outage.serve_default_reads})
+    return bad_input("the settings in outage apply only to client agents, "
+                     "except serve_default_reads");
   if (const auto& outage = config.outage;
       !outage.serve_stale &&
       (outage.save_key_values || outage.save_private_keys))

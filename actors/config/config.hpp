@@ -128,7 +128,7 @@ struct soa_settings {
 struct dns_settings {
   bool allow_stale = true;          // any server may answer, which scales reads
   span max_stale = 87600h;          // ten years: availability before freshness
-  bool use_cache = false;           // answers are what the catalogue says now
+  std::optional<bool> use_cache;    // unset: only while it is current
   span cache_max_age{};             // 0: no limit
   int a_record_limit = 0;           // 0: no limit; for old resolvers
   bool disable_compression = false; // answers fit better compressed

@@ -75,6 +75,9 @@ constexpr setting node_table[] = {
           "While no server responds, a client agent answers DNS queries and "
           "stale reads with the last responses that it has received. It saves "
           "them in its data directory."),
+    FIXED("outage.serve_default_reads", config.outage.serve_default_reads,
+          "While there is no leader, the agent answers health and catalog "
+          "reads in the default consistency mode as if they were stale reads."),
     FIXED("outage.save_key_values", config.outage.save_key_values,
           "Includes responses from the KV store in those that a client agent "
           "saves in its data directory."),

@@ -268,8 +268,9 @@ constexpr setting service_table[] = {
              "Maximum time since a server's last contact with the leader for "
              "it to give stale DNS answers."),
     RELOADED("dns_config.use_cache", config.dns.use_cache,
-             "Lets a client agent answer DNS queries from its cache, even "
-             "while no server is reachable."),
+             "Unset, a client agent answers frequent DNS queries itself while "
+             "its copy is current. If true, it answers all from its cache, "
+             "whatever the age. If false, it forwards each one."),
     RELOADED("dns_config.cache_max_age", config.dns.cache_max_age,
              "Maximum age of a cached DNS answer. 0s means no limit."),
     RELOADED(

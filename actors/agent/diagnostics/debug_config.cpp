@@ -198,7 +198,7 @@ void add_dns(settings& fields, const agent_config& config) {
       .set("DNSSOA", soa)
       .set("DNSServiceTTL", dns.service_ttl)
       .set("DNSUDPAnswerLimit", dns.udp_answer_limit)
-      .set("DNSUseCache", config.dns.use_cache);
+      .set("DNSUseCache", config.dns.use_cache.value_or(false));
   if (dns.multiple_tags)
     fields.set("DNSMultipleTags", true);
   if (dns.weighted_order)

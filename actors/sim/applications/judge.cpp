@@ -68,7 +68,7 @@ instant judge::admitted_time(const sent_lookup& request,
 
 bool judge::is_from_view(const lookup& query) const {
   return query.kind == endpoint::dns
-             ? site_.cluster.agent_at(query.host).config().dns.use_cache
+             ? site_.cluster.agent_at(query.host).config().dns.use_cache == true
              : query.mode == "cached";
 }
 
