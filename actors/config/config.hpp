@@ -320,8 +320,8 @@ struct check_settings {
   /// Whether an HTTP check follows a redirect to another host or port: off,
   /// or whoever answers a check could make the agent call others.
   bool redirect_other_hosts = false;
-  /// Networks in CIDR form that checks may call; empty: all.
-  std::vector<std::string> allowed_cidrs;
+  std::vector<std::string> allowed_cidrs; // that checks may call; empty: all
+  bool early_probes = true;
   int flap_limit = 0;      // changes of state in a window; 0: all are told
   span flap_window = 5min; // long enough for a limit of a few
   bool runs_external = false;

@@ -340,6 +340,9 @@ constexpr setting service_table[] = {
     FIXED("check_allowed_cidrs", config.checks_policy.allowed_cidrs,
           "Networks (CIDR) that health checks may connect to. If empty, all "
           "are allowed."),
+    FIXED("check_early_probes", config.checks_policy.early_probes,
+          "Probes a check at once when it is registered, and when its listener "
+          "on this host appears or disappears."),
     FIXED("check_flap_limit", config.checks_policy.flap_limit,
           "Maximum number of status changes that a check reports within "
           "check_flap_window. 0 means no limit."),
