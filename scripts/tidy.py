@@ -37,7 +37,8 @@ ROOMS = {
 # Within protocol/: raft, gossip and health stand beside one another.
 PROTOCOL_MAY_INCLUDE = {"base": set(), "hcl": {"base"},
                         "model": {"base", "hcl"},
-                        "agent": {"base", "model", "health"}}
+                        "agent": {"base", "model", "health"},
+                        "docker": {"base", "model", "health"}}
 PROTOCOL_DEFAULT = {"base", "model"}
 # Where a library's headers may be used.
 LIBRARY_FOLDERS = {

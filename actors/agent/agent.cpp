@@ -80,43 +80,18 @@ struct call_handler {
 
   agent_reply operator()(const http::agent::register_service& asked) {
     auto& definition = asked.definition;
-    if (auto fault = model::fault_of(definition); !fault.empty())
-      return answer_now(self, error_reply(400, fault));
-    if (auto fault = http::proxy_fault(definition.service); !fault.empty())
-      return answer_now(self, error_reply(400, fault));
-    for (auto& check : definition.checks)
-      if (auto fault = check_fault(check); !fault.empty())
-        return answer_now(self, error_reply(400, fault));
-    // The core checks this as well, but the sidecar would be registered by
-    // then.
-    if (auto ok = state().local.scripts.check(definition, false); !ok)
-      return answer_now(self, error_reply(500, ok.failure().text));
-    auto sidecar = sidecar_of(state(), definition);
-    if (!sidecar)
-      return answer_now(
-          self,
-          error_reply(sidecar.failure().code == errc::bad_input ? 400 : 500,
-                      sidecar.failure().text));
-    auto fits =
-        check_local_copies(state().local, definition, asked.replace_checks);
-    if (fits && *sidecar)
-      fits = check_local_copies(state().local, **sidecar, true);
-    if (!fits)
-      return answer_now(self, error_reply(413, fits.failure().text));
-    fits = state().memory.admit(with_token(definition));
-    if (fits && *sidecar)
-      fits = state().memory.admit(with_token(**sidecar));
-    if (!fits)
-      return answer_now(self, error_reply(429, fits.failure().text));
-    auto& proxy = *sidecar ? (*sidecar)->service : definition.service;
+    std::optional<model::service_definition> sidecar;
+    if (auto refusal = refuse_registration(state(), asked, token, sidecar))
+      return answer_now(self, refusal);
+    auto& proxy = sidecar ? sidecar->service : definition.service;
     if (auto warning = http::proxy_warning(proxy); !warning.empty())
       log::warn("agent: invalid setting: {}",
                 http::warning_line("service " + proxy.name, warning));
-    if (*sidecar) {
-      if (auto no = refused(http::agent::register_service{**sidecar, false}))
+    if (sidecar) {
+      if (auto no = refused(http::agent::register_service{*sidecar, false}))
         return answer_now(self, no);
       // Kept and synced on its own; the client waits for its service alone.
-      if (auto made = add_service(state(), with_token(**sidecar), true); !made)
+      if (auto made = add_service(state(), with_token(*sidecar), true); !made)
         return answer_now(self, error_reply(500, made.failure().text));
     }
     return settle(
@@ -470,6 +445,7 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
       [=](at::stop) {
         self->state.is_stopping = true;
         self->state.components.stop_probes();
+        stop_following_containers(self);
         for (auto& [id, checker] : self->state.checkers)
           self->send(checker.actor, at::stop::value);
         self->state.checkers.clear();

@@ -52,6 +52,8 @@ struct deregistration_pause {
   instant ends{};
 };
 
+struct container_registry;
+
 struct agent_state {
   agent_state() = default;
   static inline const char* name = "agent";
@@ -90,6 +92,8 @@ struct agent_state {
   std::map<std::string, exposed_check> exposed_checks; // by check ID
   proxy_defaults defaults;
   std::map<std::string, deregistration_pause> pauses; // by service ID
+  /// Null unless `docker.register` is set.
+  std::shared_ptr<container_registry> containers;
 
   std::uint64_t next_ticket = 1; // the next key in the two maps below
   /// Called when a change has reached the disk and the catalog, with the disk's
@@ -122,6 +126,14 @@ inline agent_reply answer_now(agent_ptr self, http::rendered_ptr response) {
 
 // -- registration.cpp: adding and removing services --------------------------
 
+/// Validates a registration and applies the limits. If it passes, the result is
+/// null and `sidecar` has the sidecar that it defines.
+http::rendered_ptr
+refuse_registration(agent_state& state,
+                    const http::agent::register_service& call,
+                    const std::string& token,
+                    std::optional<model::service_definition>& sidecar);
+
 /// These also update `agent_state::memory`.
 status add_service(agent_state& state, model::service_definition definition,
                    bool replaces_checks, agent::waiter whose = 0);
@@ -129,6 +141,14 @@ void retire(agent_ptr self, const std::string& service);
 
 /// Returns false and keeps the old definitions if the new ones are invalid.
 bool take_definitions(agent_ptr self, const local_definitions& wanted);
+
+// -- docker/containers.cpp: the services of containers -----------------------
+
+/// Applies `docker.register`, once the saved services are restored. `on_change`
+/// must follow.
+void follow_containers(agent_ptr self);
+/// Leaves the services registered.
+void stop_following_containers(agent_ptr self);
 
 // -- auto_deregistration.cpp: DeregisterCriticalServiceAfter -----------------
 

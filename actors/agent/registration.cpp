@@ -2,6 +2,7 @@
 // start and after a reload.
 
 #include "actors/acl/tokens_file.hpp"
+#include "actors/agent/copy_limits.hpp"
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
@@ -62,6 +63,44 @@ void postpone_deregistration(agent_state& state, const std::string& id) {
 
 } // namespace
 
+http::rendered_ptr
+refuse_registration(agent_state& state,
+                    const http::agent::register_service& call,
+                    const std::string& token,
+                    std::optional<model::service_definition>& sidecar) {
+  using http::error_reply;
+  const auto& definition = call.definition;
+  if (auto fault = model::fault_of(definition); !fault.empty())
+    return error_reply(400, fault);
+  if (auto fault = http::proxy_fault(definition.service); !fault.empty())
+    return error_reply(400, fault);
+  for (const auto& check : definition.checks)
+    if (auto fault = check_fault(check); !fault.empty())
+      return error_reply(400, fault);
+  // The core checks this as well, but the sidecar would be registered by then.
+  if (auto ok = state.local.scripts.check(definition, false); !ok)
+    return error_reply(500, ok.failure().text);
+  auto derived = sidecar_of(state, definition);
+  if (!derived)
+    return error_reply(derived.failure().code == errc::bad_input ? 400 : 500,
+                       derived.failure().text);
+  sidecar = *std::move(derived);
+  auto fits = check_local_copies(state.local, definition, call.replace_checks);
+  if (fits && sidecar)
+    fits = check_local_copies(state.local, *sidecar, true);
+  if (!fits)
+    return error_reply(413, fits.failure().text);
+  auto admit = [&](model::service_definition charged) {
+    if (!token.empty())
+      charged.token = token;
+    return state.memory.admit(charged);
+  };
+  fits = admit(definition);
+  if (fits && sidecar)
+    fits = admit(*sidecar);
+  return fits ? nullptr : error_reply(429, fits.failure().text);
+}
+
 status add_service(agent_state& state, model::service_definition definition,
                    bool replaces_checks, agent::waiter whose) {
   const auto& service = definition.service;
@@ -96,6 +135,7 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   state.core.restore(wanted.kept, {check_fault, http::stored_proxy_fault},
                      state.context->wall_ms());
   state.memory.update_all();
+  follow_containers(self);
   if (taken)
     state.core.compare();
   on_change(self);

@@ -1,10 +1,12 @@
 // Docker checks: three requests to the engine. The first makes an execution,
 // the second runs it and brings its output, the third tells its exit code.
+// Also the GET requests with which the agent follows containers.
 
 #include "actors/probes/docker_engine.hpp"
 
 #include "actors/base/environment.hpp"
 #include "actors/probes/http_driver.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <utility>
 
@@ -17,22 +19,144 @@ using namespace model::check_status;
 /// output may end a moment before the engine notices that the program has.
 constexpr std::uint64_t ask_again_ms = 50;
 
-class docker_run final : public http_transfer {
-public:
-  docker_run(std::shared_ptr<http_prober::driver> with,
-             docker_probe_options options, probe_callback done)
-      : http_transfer(std::move(with), options.timeout, std::move(done)),
-        options_(std::move(options)), output_(options_.output_max_size) {}
+/// The limit of a listing, an inspection or one event: a thousand containers.
+constexpr std::size_t docker_get_bytes_max = 8U << 20;
 
+class docker_transfer : public http_transfer {
 protected:
-  void begin() override {
+  using http_transfer::http_transfer;
+
+  status find_engine() {
     auto engine = find_docker(actors::environment_variable("DOCKER_HOST"),
                               actors::environment_variable("DOCKER_TLS_VERIFY"),
                               actors::environment_variable("DOCKER_CERT_PATH"));
     if (!engine)
-      return fail(engine.failure().text);
+      return engine.failure();
     engine_ = *std::move(engine);
+    return {};
+  }
+
+  bool prepare_for_engine() {
     if (!prepare({}))
+      return false;
+    if (!engine_.socket_path.empty())
+      set(CURLOPT_UNIX_SOCKET_PATH, engine_.socket_path.c_str());
+    if (auto& dir = engine_.cert_dir; !dir.empty()) {
+      trust_only({.ca_file = dir + "/ca.pem"});
+      set(CURLOPT_SSLCERT, (dir + "/cert.pem").c_str());
+      set(CURLOPT_SSLKEY, (dir + "/key.pem").c_str());
+    }
+    set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
+    return true;
+  }
+
+  void send_to(const std::string& path) {
+    set(CURLOPT_URL, (engine_.url + path).c_str());
+    auto to = engine_target();
+    begin_transfer(to.host, to.port);
+  }
+
+  std::string reason(CURLcode code) const {
+    long number = 0;
+    curl().easy_getinfo(easy(), CURLINFO_OS_ERRNO, &number);
+    auto where = engine_.socket_path.empty()
+                     ? "tcp " + engine_.url.substr(engine_.url.find("//") + 2)
+                     : "unix " + engine_.socket_path;
+    if (code == CURLE_COULDNT_CONNECT && number > 0)
+      return "dial " + where + ": connect: " +
+             health::system_error_text(static_cast<int>(number));
+    return where + ": " +
+           (details()[0] ? details() : curl().easy_strerror(code));
+  }
+
+private:
+  // No host where the engine has a socket of its own on this machine.
+  health::host_port engine_target() const {
+    if (!engine_.socket_path.empty())
+      return {};
+    auto address = engine_.url.substr(engine_.url.find("//") + 2);
+    address = address.substr(0, address.find('/'));
+    if (auto parts = health::split_host_port(address))
+      return *std::move(parts);
+    return {address, engine_.cert_dir.empty() ? "80" : "443"};
+  }
+
+  docker_engine engine_;
+};
+
+class docker_get final : public docker_transfer {
+public:
+  docker_get(std::shared_ptr<http_prober::driver> with,
+             docker_get_options options, probe_callback done)
+      : docker_transfer(std::move(with), health::network_timeout_default,
+                        std::move(done)),
+        options_(std::move(options)) {}
+
+private:
+  void begin() override {
+    if (auto found = find_engine(); !found)
+      return fail(found.failure().text);
+    if (!prepare_for_engine())
+      return fail("failed to prepare the HTTP request");
+    set(CURLOPT_TCP_KEEPALIVE, 1L);
+    set(CURLOPT_HEADERFUNCTION, &docker_get::on_header);
+    set(CURLOPT_HEADERDATA, this);
+    set(CURLOPT_WRITEFUNCTION, &docker_get::on_body);
+    set(CURLOPT_WRITEDATA, this);
+    send_to(options_.path);
+  }
+
+  void on_transfer_end(CURLcode code) override {
+    if (body_.size() > docker_get_bytes_max)
+      return fail("the response exceeds " +
+                  std::to_string(docker_get_bytes_max) + " bytes");
+    if (code != CURLE_OK)
+      return fail(reason(code));
+    finish({std::to_string(status_), std::move(body_)});
+  }
+
+  void on_timeout() override {
+    if (!is_streaming_)
+      fail("the request to the engine timed out");
+  }
+
+  static size_t on_header(char* bytes, size_t, size_t size, void* run) {
+    auto* self = static_cast<docker_get*>(run);
+    curl().easy_getinfo(self->easy(), CURLINFO_RESPONSE_CODE, &self->status_);
+    if (trimmed({bytes, size}).empty() && self->status_ == 200 &&
+        self->options_.on_line && !std::exchange(self->is_streaming_, true))
+      self->options_.on_line({});
+    return self->count_header(size) > docker_answer_bytes_max ? 0 : size;
+  }
+
+  static size_t on_body(char* bytes, size_t, size_t size, void* run) {
+    auto* self = static_cast<docker_get*>(run);
+    for (const char byte : std::string_view(bytes, size))
+      if (byte != '\n' || !self->is_streaming_)
+        self->body_ += byte;
+      else if (auto line = std::exchange(self->body_, {}); !line.empty())
+        self->options_.on_line(line);
+    return self->body_.size() > docker_get_bytes_max ? 0 : size;
+  }
+
+  docker_get_options options_;
+  long status_ = 0;
+  std::string body_; // of a stream: the incomplete line
+  bool is_streaming_ = false;
+};
+
+class docker_run final : public docker_transfer {
+public:
+  docker_run(std::shared_ptr<http_prober::driver> with,
+             docker_probe_options options, probe_callback done)
+      : docker_transfer(std::move(with), options.timeout, std::move(done)),
+        options_(std::move(options)), output_(options_.output_max_size) {}
+
+protected:
+  void begin() override {
+    if (auto found = find_engine(); !found)
+      return fail(found.failure().text);
+    if (!prepare_for_engine())
       return fail(failed("failed to prepare the HTTP request"));
     set_all();
     post(exec_create_path(options_.container), exec_create_body(options_.args));
@@ -71,14 +195,6 @@ private:
   enum class step { create, start, inspect };
 
   void set_all() {
-    if (!engine_.socket_path.empty())
-      set(CURLOPT_UNIX_SOCKET_PATH, engine_.socket_path.c_str());
-    if (auto& dir = engine_.cert_dir; !dir.empty()) {
-      trust_only({.ca_file = dir + "/ca.pem"});
-      set(CURLOPT_SSLCERT, (dir + "/cert.pem").c_str());
-      set(CURLOPT_SSLKEY, (dir + "/key.pem").c_str());
-    }
-    set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     append(headers_, "Content-Type: application/json");
     set(CURLOPT_HTTPHEADER, headers_.get());
     set(CURLOPT_WRITEFUNCTION, &docker_run::on_body);
@@ -92,20 +208,7 @@ private:
 
   void ask(const std::string& path) {
     answer_.clear();
-    set(CURLOPT_URL, (engine_.url + path).c_str());
-    auto to = engine_target();
-    begin_transfer(to.host, to.port);
-  }
-
-  // No host where the engine has a socket of its own on this machine.
-  health::host_port engine_target() const {
-    if (!engine_.socket_path.empty())
-      return {};
-    auto address = engine_.url.substr(engine_.url.find("//") + 2);
-    address = address.substr(0, address.find('/'));
-    if (auto parts = health::split_host_port(address))
-      return *std::move(parts);
-    return {address, engine_.cert_dir.empty() ? "80" : "443"};
+    send_to(path);
   }
 
   void on_created(long status) {
@@ -184,19 +287,6 @@ private:
          " with status " + std::to_string(status) + ": " + text);
   }
 
-  std::string reason(CURLcode code) const {
-    long number = 0;
-    curl().easy_getinfo(easy(), CURLINFO_OS_ERRNO, &number);
-    auto where = engine_.socket_path.empty()
-                     ? "tcp " + engine_.url.substr(engine_.url.find("//") + 2)
-                     : "unix " + engine_.socket_path;
-    if (code == CURLE_COULDNT_CONNECT && number > 0)
-      return "dial " + where + ": connect: " +
-             health::system_error_text(static_cast<int>(number));
-    return where + ": " +
-           (details()[0] ? details() : curl().easy_strerror(code));
-  }
-
   std::string captured() const {
     return health::truncate_script(output_.last(), output_.total(),
                                    options_.output_max_size);
@@ -212,7 +302,6 @@ private:
   }
 
   docker_probe_options options_;
-  docker_engine engine_;
   step step_ = step::create;
   std::string exec_;
   std::string answer_;
@@ -227,6 +316,14 @@ private:
 probe http_prober::start_docker(docker_probe_options options,
                                 probe_callback done) {
   auto run = std::make_shared<docker_run>(driver_, std::move(options),
+                                          std::move(done));
+  run->start();
+  return probe(std::move(run));
+}
+
+probe http_prober::get_from_docker(docker_get_options options,
+                                   probe_callback done) {
+  auto run = std::make_shared<docker_get>(driver_, std::move(options),
                                           std::move(done));
   run->start();
   return probe(std::move(run));

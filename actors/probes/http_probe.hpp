@@ -51,6 +51,14 @@ struct docker_probe_options {
   int output_max_size = health::output_max_size_default;
 };
 
+struct docker_get_options {
+  std::string path;
+  /// If set, a response with status 200 has no time limit. This gets an empty
+  /// string when it begins, then each line that is not empty. It must neither
+  /// start nor cancel a probe.
+  std::function<void(const std::string&)> on_line = {};
+};
+
 /// What the HTTP probes of one loop share. Destroying it ends its probes
 /// without results.
 class http_prober {
@@ -74,6 +82,9 @@ public:
   /// DOCKER_HOST names. What it prints and its exit code count as those of a
   /// script do. The engine has no way to end it: it may outlive its probe.
   probe start_docker(docker_probe_options options, probe_callback done);
+
+  /// Sends a GET request to that engine. The result is as for `is_call`.
+  probe get_from_docker(docker_get_options options, probe_callback done);
 
   /// Applies to the probes that start from now on.
   void set_rules(probe_rules_ptr rules);

@@ -5,6 +5,7 @@
 #include "http/records/acl/decode_acl.hpp"
 #include "http/records/decode.hpp"
 #include "http/routes/acl_row.hpp"
+#include "http/routes/registration.hpp"
 #include "http/routes/routes.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/limit_checks.hpp"
@@ -220,12 +221,8 @@ action agent_service_register(const call& c) {
   auto definition = read_agent_service(c.from.body);
   if (!definition)
     return decode_failed(definition.failure());
-  if (auto fault = registration_fault(*definition); !fault.empty())
-    return refuse(400, fault);
-  if (auto ok = check_with_sidecar(*definition); !ok)
-    return refuse(413, ok.failure().text);
-  if (auto ok = check_local_names(*definition); !ok)
-    return refuse(400, ok.failure().text);
+  if (auto refusal = refuse_invalid_service(*definition))
+    return reply_action{refusal};
   bool replace = false;
   if (c.from.has_query("replace-existing-checks")) {
     auto text = c.from.query_value("replace-existing-checks");
@@ -423,5 +420,15 @@ constexpr auto agent_rows = std::to_array({
 } // namespace
 
 const route_rows agent_routes = agent_rows;
+
+rendered_ptr refuse_invalid_service(const model::service_definition& wanted) {
+  if (auto fault = registration_fault(wanted); !fault.empty())
+    return error_reply(400, fault);
+  if (auto ok = check_with_sidecar(wanted); !ok)
+    return error_reply(413, ok.failure().text);
+  if (auto ok = check_local_names(wanted); !ok)
+    return error_reply(400, ok.failure().text);
+  return nullptr;
+}
 
 } // namespace praetor::http::routes

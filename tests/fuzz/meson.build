@@ -7,8 +7,8 @@ endif
 
 # Readers of configuration and scenarios, and what CAF reads. What needs no CAF
 # is linked without it, as the unit tests are.
-fuzz_with_actors = ['config', 'cutover', 'docker', 'link', 'node', 'outage',
-  'script']
+fuzz_with_actors = ['config', 'containers', 'cutover', 'docker', 'link',
+  'node', 'outage', 'script']
 
 # Under the sanitizers, these take more than a millisecond for each input.
 slow_fuzz_targets = ['acl', 'archive', 'config', 'consul', 'cutover', 'history',

@@ -1,0 +1,163 @@
+#include "protocol/docker/reconciler.hpp"
+
+#include "protocol/health/wording.hpp"
+
+#include <algorithm>
+
+namespace praetor::docker {
+namespace {
+
+struct wanted_service {
+  const container* source;
+  container_service service;
+};
+
+std::string meta_value(const model::service& instance, const char* key) {
+  return instance.meta && instance.meta->contains(key) ? instance.meta->at(key)
+                                                       : std::string();
+}
+
+// The ID of the service's container; empty if it has none.
+std::string owner_of(const model::local_service& registered) {
+  return registered.from_files
+             ? std::string()
+             : meta_value(registered.definition.service, container_key);
+}
+
+std::string run_of(const model::service& instance) {
+  return meta_value(instance, container_key) + " " +
+         meta_value(instance, started_key);
+}
+
+std::string id_in_use(const char* kind, const std::string& id) {
+  return std::string("the ") + kind + " ID " + health::quote(id) +
+         " is already in use";
+}
+
+// If two containers claim one ID, the one that has it keeps it.
+std::map<std::string, wanted_service>
+wanted_services(const snapshot& engine, const host_settings& host,
+                const model::local_state& local, model::string_map& problems) {
+  std::map<std::string, wanted_service> wanted;
+  for (const auto& [container_id, source] : engine.containers) {
+    if (!source)
+      continue;
+    auto services = services_of(container_id, *source, host);
+    if (!services) {
+      problems[source->name] = services.failure().text;
+      continue;
+    }
+    for (auto& service : *services) {
+      const auto id = service.definition.service.id;
+      wanted_service claim{source.get(), std::move(service)};
+      auto& winner = wanted[id];
+      if (!winner.source ||
+          (winner.source != claim.source && local.services.contains(id) &&
+           owner_of(local.services.at(id)) == container_id))
+        std::swap(winner, claim);
+      if (claim.source)
+        problems[claim.source->name] = id_in_use("service", id);
+    }
+  }
+  return wanted;
+}
+
+// Empty if registering the service replaces nothing that others own.
+std::string conflict_of(const container_service& wanted,
+                        const model::local_service* existing,
+                        const model::local_state& local) {
+  const auto& instance = wanted.definition.service;
+  for (const auto& check : wanted.definition.checks)
+    if (auto other = local.checks.find(check.id);
+        other != local.checks.end() &&
+        other->second.record.service_id != instance.id)
+      return id_in_use("check", check.id);
+  if (!existing || owner_of(*existing) == meta_value(instance, container_key))
+    return {};
+  const auto& other = existing->definition.service;
+  const bool is_from_registrator =
+      wanted.has_default_id && !existing->from_files &&
+      owner_of(*existing).empty() && other.name == instance.name &&
+      other.port == instance.port;
+  return is_from_registrator ? "" : id_in_use("service", instance.id);
+}
+
+// A container's labels never change, and an operator's weights must stay.
+bool is_current(const model::service_definition& wanted,
+                const model::service_definition& existing,
+                const model::local_state& local) {
+  auto identity = [](const model::service_definition& definition) {
+    const auto& instance = definition.service;
+    return std::tie(instance.name, instance.address, instance.port,
+                    instance.meta, definition.token);
+  };
+  return identity(wanted) == identity(existing) &&
+         std::ranges::all_of(wanted.checks, [&](const auto& check) {
+           return local.checks.contains(check.id);
+         });
+}
+
+// A restarted engine reports its surviving containers as starting, so that
+// state changes nothing. A new run begins with a new, critical check.
+void mirror_health(const wanted_service& wanted,
+                   const model::local_state& local,
+                   model::string_map& statuses) {
+  if (wanted.source->health == health_state::none ||
+      wanted.source->health == health_state::starting)
+    return;
+  const auto& mirror = wanted.service.definition.checks.back();
+  if (auto check = local.checks.find(mirror.id);
+      check != local.checks.end() &&
+      check->second.record.status != mirror.status)
+    statuses[mirror.id] = mirror.status;
+}
+
+} // namespace
+
+service_changes reconciler::compare(const snapshot& engine,
+                                    const host_settings& host,
+                                    const model::local_state& local) {
+  service_changes changes;
+  if (!engine.is_complete)
+    return changes;
+  auto wanted = wanted_services(engine, host, local, changes.problems);
+  auto is_wanted = [&](const std::string& id, const std::string& run) {
+    return wanted.contains(id) &&
+           run_of(wanted.at(id).service.definition.service) == run;
+  };
+  for (const auto& [id, registered] : local.services) {
+    const auto owner = owner_of(registered);
+    if (owner.empty() || is_wanted(id, run_of(registered.definition.service)))
+      continue;
+    if (!engine.containers.contains(owner) || engine.containers.at(owner))
+      changes.removals.insert(id);
+  }
+  std::erase_if(expiring_, [&](const auto& entry) {
+    return !is_wanted(entry.first, entry.second);
+  });
+  for (auto& [id, claim] : wanted) {
+    auto& definition = claim.service.definition;
+    const auto* existing =
+        local.services.contains(id) && !changes.removals.contains(id)
+            ? &local.services.at(id)
+            : nullptr;
+    if (auto conflict = conflict_of(claim.service, existing, local);
+        !conflict.empty()) {
+      changes.problems[claim.source->name] = std::move(conflict);
+      continue;
+    }
+    if (existing) {
+      mirror_health(claim, local, changes.statuses);
+      if (!definition.checks.empty() &&
+          definition.checks.front().deregister_after > span{})
+        expiring_[id] = run_of(definition.service);
+    }
+    if (existing ? !is_current(definition, existing->definition, local)
+                 : !expiring_.contains(id))
+      changes.registrations.push_back(
+          {claim.source->name, std::move(definition)});
+  }
+  return changes;
+}
+
+} // namespace praetor::docker

@@ -1,0 +1,37 @@
+#pragma once
+
+// Compares the engine's containers with the agent's services. Services from
+// files or from the API are never changed, except for one that Registrator has
+// registered for the same container and port.
+
+#include "protocol/docker/labels.hpp"
+#include "protocol/model/local_state.hpp"
+
+namespace praetor::docker {
+
+struct registration {
+  std::string container_name;
+  model::service_definition definition;
+};
+
+/// The agent applies these in order.
+struct service_changes {
+  std::set<std::string> removals; // service IDs
+  model::string_map statuses;     // by check ID
+  std::vector<registration> registrations;
+  model::string_map problems; // by container name
+};
+
+class reconciler {
+public:
+  /// A change that the agent does not apply is returned again by the next call.
+  service_changes compare(const snapshot& engine, const host_settings& host,
+                          const model::local_state& local);
+
+private:
+  /// The run of the container, by the ID of each service that was registered
+  /// with DeregisterCriticalServiceAfter. Restoring it would undo that setting.
+  model::string_map expiring_;
+};
+
+} // namespace praetor::docker
