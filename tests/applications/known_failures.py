@@ -11,10 +11,4 @@ KNOWN_FAILURES = {
         Symptom.MISSING,
         "meanwhile",
     ): "a lookup without ?stale fails in an outage",
-    (
-        "spring-health",
-        "outage",
-        Symptom.MISSING,
-        "meanwhile",
-    ): "a check that failed in an outage is published after it",
 }
