@@ -35,8 +35,8 @@ status register_container(agent_state& state,
   const http::agent::register_service call{definition, false};
   auto refusal = http::routes::refuse_invalid_service(definition);
   if (auto* access = state.context->access; access && !refusal) {
-    auto rights =
-        access->rights_here(token, *state.context->published->state.newest());
+    auto newest = state.context->published->state.newest();
+    auto rights = access->rights_here(token, *newest);
     if (!rights)
       return rights.failure();
     refusal = refuse(**rights, call, state.local);
