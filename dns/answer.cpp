@@ -95,33 +95,6 @@ catalogue_view::reach(const model::instance_subset&, const settings&) const {
   return std::nullopt;
 }
 
-// Upper case, because names are looked up in lower case.
-constexpr std::pair<std::string_view, bool settings::*> packed_options[] = {
-    {"MULTIPLE TAGS", &settings::multiple_tags},
-    {"WEIGHTED ORDER", &settings::weighted_order}};
-// The value follows each of these prefixes.
-constexpr std::pair<std::string_view, std::string model::locality::*>
-    packed_location[] = {{"IN REGION ", &model::locality::region},
-                         {"IN ZONE ", &model::locality::zone}};
-
-void pack_options(settings& rules) {
-  for (auto [key, option] : packed_options)
-    if (rules.*option)
-      rules.service_ttl.emplace(key, span{});
-  for (auto [prefix, part] : packed_location)
-    if (const auto& value = rules.location.*part; !value.empty())
-      rules.service_ttl.emplace(std::string(prefix) + value, span{});
-}
-
-void unpack_options(settings& rules) {
-  for (auto [key, option] : packed_options)
-    rules.*option = rules.service_ttl.contains(key);
-  for (auto [prefix, part] : packed_location)
-    if (auto found = rules.service_ttl.lower_bound(prefix);
-        found != rules.service_ttl.end() && found->first.starts_with(prefix))
-      rules.location.*part = found->first.substr(prefix.size());
-}
-
 std::uint32_t ttl_of_service(const settings& rules, std::string_view name) {
   if (rules.service_ttl.empty())
     return 0;

@@ -61,12 +61,6 @@ struct settings {
   model::locality location = {};
 };
 
-/// Agents send their settings with each query that they forward, in a format
-/// that has no fields for the last three. Those travel as keys of `service_ttl`
-/// that match no service, and which servers without the features ignore.
-void pack_options(settings& rules);
-void unpack_options(settings& rules);
-
 using service_entries = std::vector<model::service_entry>;
 
 /// Restricts and orders instances. It is applied only to those that are drawn

@@ -112,32 +112,6 @@ std::vector<ip_address> addresses_in(std::string_view reply) {
   return found;
 }
 
-void move_to_front(std::string& reply, const ip_address& address) {
-  constexpr std::size_t fixed_bytes = kind_bytes + 6; // with TTL and length
-  auto at = header_size;
-  wire_name name;
-  if (reply.size() < at || question_count(reply) != 1 ||
-      !read_name(reply, at, name))
-    return;
-  at += kind_bytes;
-  const unsigned wanted = address.size == 4 ? type::a : type::aaaa;
-  char* first = nullptr;
-  for (auto answers = word_of(reply, 6); answers > 0; --answers) {
-    if (!read_name(reply, at, name) || reply.size() - at < fixed_bytes)
-      return;
-    auto kind = word_of(reply, at);
-    auto size = word_of(reply, at + fixed_bytes - 2);
-    auto* data = reply.data() + at + fixed_bytes;
-    at += fixed_bytes + size;
-    if (at > reply.size() || kind != wanted || size != address.size)
-      continue;
-    if (!first)
-      first = data;
-    else if (std::string_view(data, size) == address.view())
-      std::swap_ranges(data, data + size, first);
-  }
-}
-
 std::size_t udp_reply_size_max(std::string_view query) {
   query_message asked;
   if (decode_query(query, asked) != decoded::query || !asked.extension)

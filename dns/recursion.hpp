@@ -35,10 +35,6 @@ bool is_truncated(std::string_view reply);
 /// The A and AAAA records of a reply.
 std::vector<ip_address> addresses_in(std::string_view reply);
 
-/// Exchanges this address with the first one of its type in the answer section,
-/// if the reply has it.
-void move_to_front(std::string& reply, const ip_address& address);
-
 /// The most bytes that the sender of this query takes over UDP.
 std::size_t udp_reply_size_max(std::string_view query);
 

@@ -39,16 +39,47 @@ void link_additional_records(reply& message) {
     }
 }
 
+// The type and the data of each answer, sorted.
+std::vector<std::pair<std::uint16_t, std::string>>
+answers_in(std::string_view response) {
+  reply message((query_message()));
+  std::vector<std::pair<std::uint16_t, std::string>> answers;
+  if (!decode_response(response, message))
+    return answers;
+  for (const auto& answer : message.answers) {
+    std::string data(answer.fixed.begin(),
+                     answer.fixed.begin() + answer.fixed_size);
+    answers.emplace_back(
+        answer.type,
+        data.append(message.at(answer.target)).append(message.at(answer.text)));
+  }
+  std::ranges::sort(answers);
+  return answers;
+}
+
 } // namespace
 
-std::string question_key(std::string_view query) {
-  query_message question;
-  if (decode_query(query, question) != decoded::query)
-    return {};
+std::string question_key(const query_message& question) {
   auto key = lower_case(question.name.view());
   byte_writer(key).varint(question.type);
   byte_writer(key).varint(question.dns_class);
   return key;
+}
+
+std::string query_for_key(std::string_view key) {
+  constexpr std::string_view header("\0\0\1\0\0\1\0\0\0\0\0\1", header_size);
+  constexpr std::string_view edns_4096("\0\0\x29\x10\0\0\0\0\0\0\0", 11);
+  std::size_t end = 0;
+  while (end < key.size() && key[end] != 0)
+    end += 1U + static_cast<std::uint8_t>(key[end]);
+  if (++end > key.size())
+    return {};
+  std::string query(header);
+  query += key.substr(0, end);
+  byte_reader input(key.substr(end));
+  for (const auto number : {input.varint(), input.varint()})
+    query += {static_cast<char>(number >> 8U), static_cast<char>(number)};
+  return query += edns_4096;
 }
 
 std::size_t sample_size(std::string_view query, transport via,
@@ -65,6 +96,24 @@ std::size_t sample_size(std::string_view query, transport via,
 
 std::size_t answer_count(std::string_view response) {
   return response.size() < header_size ? 0 : u16_at(response, 6);
+}
+
+bool is_name_error(std::string_view response) {
+  return response.size() >= header_size &&
+         static_cast<rcode>(u16_at(response, 2) & 0xFU) == rcode::name_error;
+}
+
+bool has_alias(std::string_view response) {
+  return std::ranges::any_of(answers_in(response), [](const auto& answer) {
+    return answer.first == type::cname;
+  });
+}
+
+bool has_answers_of(std::string_view earlier, std::string_view response,
+                    bool is_sample) {
+  return is_name_error(earlier) == is_name_error(response) &&
+         (is_sample || answer_count(earlier) == answer_count(response)) &&
+         std::ranges::includes(answers_in(earlier), answers_in(response));
 }
 
 std::string replay(std::string_view query, transport via, const settings& rules,
@@ -89,7 +138,9 @@ std::string replay(std::string_view query, transport via, const settings& rules,
   const bool is_service = kind == asked::kind::service ||
                           kind == asked::kind::connect ||
                           kind == asked::kind::ingress;
-  if (is_service &&
+  // Address records have no weights. Each host has got its own weighted order,
+  // so the hosts together keep the proportions.
+  if (is_service && (!rules.weighted_order || question.type == type::srv) &&
       std::ranges::count(answers, type::cname, &record::type) == 0)
     chance.shuffle(answers);
   message.recursion_available = rules.has_recursors;

@@ -10,6 +10,7 @@
 #include "actors/base/shared_cell.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/config.hpp"
+#include "actors/messages/envelope.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "storage/state/acl/token_version.hpp"
 
@@ -82,15 +83,6 @@ inline constexpr std::size_t known_tokens_max = 16'384;
 /// Longer secrets are cached by their hash. A UUID has 36 bytes.
 inline constexpr std::size_t cached_secret_bytes_max = 64;
 
-/// Identifies a version of a token's permissions.
-struct token_grant {
-  static constexpr std::uint64_t revoked = 0;
-  static constexpr std::uint64_t no_acls = 1;
-
-  std::uint64_t rights = revoked;
-  std::optional<span> lifetime = {}; // of a token that expires
-};
-
 /// What happens to requests while nobody can be asked.
 enum class down_policy : std::uint8_t {
   allow,
@@ -150,6 +142,10 @@ public:
   /// Nothing if the token is not resolved here.
   std::optional<token_grant> grant_of(const std::string& secret,
                                       const storage::state& state);
+  /// When the token's permissions last changed after its creation. 0 if they
+  /// have not, or if the token is not in the state.
+  modify_index edit_index(const std::string& secret,
+                          const storage::state& state);
   /// Moves whenever rights may have changed.
   std::uint64_t version(const storage::state& state) const {
     return acl_version(state) + changes_;

@@ -37,7 +37,7 @@ void ask_rights(caf::scheduled_actor* self, const rights_source& with,
       self, with,
       {.target = target,
        .token = token,
-       .saved = extends_cache ? saved_use::always : saved_use::never},
+       .copy = extends_cache ? copy_use::accepted : copy_use::kept},
       [access, token,
        then = std::move(then)](const http::api_response& response) {
         auto saved = response.header_value(saved_answer_header);

@@ -110,7 +110,7 @@ void query_config_entries(agent_ptr self) {
               .token = context.agent_token(),
               .node = state.local.node,
               .ticket = state.rng.next(),
-              .saved = saved_use::always},
+              .copy = copy_use::accepted},
              std::bind_front(on_config_entries, self));
 }
 

@@ -51,7 +51,6 @@ dns::settings make_dns_settings(const agent_config& config,
   rules.multiple_tags = config.dns.multiple_tags;
   rules.weighted_order = config.dns.weighted_order;
   rules.location = {config.locality_region, config.locality_zone};
-  dns::pack_options(rules);
   return rules;
 }
 
@@ -139,6 +138,7 @@ http::node_context make_node_context(const agent_config& config) {
   if (config.max_query_time > span{})
     made.wait_max = config.max_query_time;
   made.discovery_max_stale = config.discovery_max_stale;
+  made.serves_default_reads = config.outage.serve_default_reads;
   made.uses_cache = config.http.use_cache;
   made.refuses_unprintable = !config.disable_http_unprintable_char_filter;
   for (auto& [name, value] : config.http.response_headers)

@@ -1,7 +1,10 @@
 #include "actors/dns/dns_aliases.hpp"
 
+#include "actors/dns/dns_clients.hpp"
 #include "dns/completion.hpp"
+#include "dns/query.hpp"
 #include "dns/recursion.hpp"
+#include "dns/replay.hpp"
 
 namespace praetor::actors {
 
@@ -32,6 +35,47 @@ void relay_response(dns_responder_state& state, const dns_question& question,
     question.from->send(dns::complete_chain(*question.packet, question.via,
                                             *rules, response, resolved));
   });
+}
+
+void recurse(dns_responder_state& state, const dns_question& question) {
+  cancel_timing(question);
+  auto lease = state.recursions.acquire(question.client,
+                                        request_units(question.packet->size()));
+  if (!state.help.recursors || !lease)
+    return send_failure(state, question);
+  state.help.recursors->ask(*question.packet, question.via,
+                            [&state, question, lease](std::string reply) {
+                              if (reply.empty())
+                                send_failure(state, question);
+                              else
+                                question.from->send(std::move(reply));
+                            });
+}
+
+bool may_need_recursor(const dns_responder_state& state,
+                       const dns_question& question) {
+  const auto& rules = *state.rules;
+  dns::query_message query;
+  return state.help.servers && rules.has_recursors &&
+         dns::decode_query(*question.packet, query) == dns::decoded::query &&
+         query.has_question &&
+         dns::parse_question(query.name, query.type,
+                             {rules.domain, rules.alt_domain})
+                 .what == dns::asked::kind::reverse;
+}
+
+void relay_server_response(dns_responder_state& state,
+                           const dns_question& question,
+                           const std::string& response) {
+  if (!may_need_recursor(state, question))
+    return response.empty() ? send_failure(state, question)
+                            : relay_response(state, question, response);
+  if (!dns::is_settled(response) || dns::is_name_error(response))
+    return recurse(state, question);
+  constexpr char recursion_available = '\x80';
+  auto flagged = response;
+  flagged.at(3) |= recursion_available;
+  question.from->send(std::move(flagged));
 }
 
 } // namespace praetor::actors

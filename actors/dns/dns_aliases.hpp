@@ -1,6 +1,7 @@
 #pragma once
 
-// Resolves the host names in CNAME records through the recursors.
+// Asks the recursors for foreign names, and for the host names in CNAME
+// records.
 
 #include "actors/dns/dns_responder.hpp"
 
@@ -16,5 +17,17 @@ void resolve_host(dns_responder_state& state, client_id client,
 /// of a host name that it ends in.
 void relay_response(dns_responder_state& state, const dns_question& question,
                     const std::string& response);
+
+/// Forwards a query outside our domain, and the reply as it comes.
+void recurse(dns_responder_state& state, const dns_question& question);
+
+/// Whether a client agent's query goes to a recursor if the catalog lacks it.
+bool may_need_recursor(const dns_responder_state& state,
+                       const dns_question& question);
+
+/// For the response of a server, which is empty after a failure.
+void relay_server_response(dns_responder_state& state,
+                           const dns_question& question,
+                           const std::string& response);
 
 } // namespace praetor::actors

@@ -4,7 +4,6 @@
 #include "actors/runtime/client_turns.hpp"
 #include "actors/serving/clients/accounting.hpp"
 #include "actors/serving/clients/throttle.hpp"
-#include "actors/transport/state_index.hpp"
 #include "dns/recursion.hpp"
 #include "http/records/operator/client_limits.hpp"
 
@@ -113,13 +112,8 @@ remote_question forwarded_query(const dns_responder_state& state,
   constexpr std::size_t backlog_min = 128;
   remote_question query{*question.packet, question.via, rules,
                         std::move(token)};
-  query.client = question.client;
-  if (const auto& freshness = state.help.freshness) {
-    query.saved_age_max = freshness->saved_age_max();
-    query.uses_cache = freshness->use_cache;
-  }
   if (state.forwards.used() >= backlog_min)
-    set_dns_client(query, question.client);
+    query.client = question.client;
   return query;
 }
 

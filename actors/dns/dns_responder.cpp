@@ -6,6 +6,7 @@
 #include "actors/dns/dns_clients.hpp"
 #include "actors/dns/dns_permitted.hpp"
 #include "actors/dns/dns_prepared.hpp"
+#include "actors/dns/dns_store.hpp"
 #include "actors/dns/dns_views.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -146,22 +147,6 @@ model::rights rights_for(const dns_responder_state& state,
   static const auto deny_all =
       std::make_shared<const model::authorizer>(model::acl_rules(), false);
   return deny_all;
-}
-
-// Forwards a query outside our domain, and the reply as it comes.
-void recurse(dns_responder_ptr self, const pending_ptr& job) {
-  cancel_timing(job->from);
-  auto lease = self->state.recursions.acquire(
-      job->from.client, request_units(job->from.packet->size()));
-  if (!self->state.help.recursors || !lease)
-    return send_failure(self->state, job->from);
-  self->state.help.recursors->ask(*job->from.packet, job->from.via,
-                                  [self, job, lease](std::string reply) {
-                                    if (reply.empty())
-                                      send_failure(self->state, job->from);
-                                    else
-                                      job->from.from->send(std::move(reply));
-                                  });
 }
 
 // A query that another datacenter forwarded is not forwarded to a third one.
@@ -324,7 +309,7 @@ void act_on(dns_responder_ptr self, const pending_ptr& job,
       return ask_datacenter(self, job, found);
     return execute(self, job, found.names[0]);
   case dns::outcome::kind::recurse:
-    return recurse(self, job);
+    return recurse(self->state, job->from);
   case dns::outcome::kind::resolve:
     PRAETOR_ASSERT(job->more.resolved.empty());
     return resolve(self, job, found);
@@ -339,15 +324,6 @@ void ask_again(dns_responder_ptr self, const pending_ptr& job) {
   act_on(self, job,
          dns::answer(*job->from.packet, job->from.via, *job->rules,
                      job->view.catalogue(), self->state.chance, job->more));
-}
-
-// Sends what a server answered in place of this node.
-void take_packet(dns_responder_state& state, const dns_question& question,
-                 const std::string& reply) {
-  if (reply.empty())
-    send_failure(state, question);
-  else
-    relay_response(state, question, reply);
 }
 
 // Whether the state here may be older than the settings allow.
@@ -391,21 +367,37 @@ void catch_up(dns_responder_ptr self, const dns_question& question) {
             if (given.failure.code == errc::ok)
               reply_to(self, question, true);
             else
-              send_failure(self->state, question);
+              relay_server_response(self->state, question, {});
           },
           [=](caf::error&) { send_failure(self->state, question); });
+}
+
+void reply_as_client(dns_responder_ptr self, const dns_question& question,
+                     bool is_fresh) {
+  auto& state = self->state;
+  const auto local =
+      answer_from_store(state, question, token_for(state, question));
+  if (local == local_answer::needs_recursor)
+    recurse(state, question);
+  else if (local == local_answer::given)
+    return;
+  else if (!is_fresh && is_too_old(state, state.memory->newest(), true))
+    catch_up(self, question);
+  else
+    ask_server(self, state.help.servers, question);
 }
 
 void reply_to(dns_responder_ptr self, const dns_question& question,
               bool is_fresh) {
   auto& state = self->state;
   auto& rules = question.rules ? question.rules : state.rules;
+  if (state.help.servers)
+    return reply_as_client(self, question, is_fresh);
   // Checked first, because the state may catch up while the answer is built.
-  const bool can_serve_stale =
-      state.help.servers || state.memory->source().can_serve_stale_reads();
+  const bool can_serve_stale = state.memory->source().can_serve_stale_reads();
   auto now = state.memory->newest();
   model::rights who;
-  if (state.help.access && !state.help.servers)
+  if (state.help.access)
     who = rights_for(state, token_for(state, question), now);
   question_view view(*state.memory, now, who);
   // Most answers need nothing else.
@@ -421,8 +413,6 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
       return ask_server(self, state.help.cluster, question);
     if (!is_fresh && is_too_old(state, now, can_serve_stale))
       return catch_up(self, question);
-    if (state.help.servers)
-      return ask_server(self, state.help.servers, question);
     count_if_stale(state.help, state.memory->source().raft);
   }
   if (is_reply)
@@ -456,13 +446,17 @@ void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
   state.has_forwarded = true;
   // A relayed query keeps the domain, zone and TTLs of its client agent.
   const auto& rules = question.rules ? question.rules : state.rules;
-  request(self, by, at::resolve::value,
-          forwarded_query(state, question, *rules, token_for(state, question)))
-      .then(
-          [self, question, lease](const remote_packet& given) {
-            take_packet(self->state, question, given.bytes);
-          },
-          [=](caf::error&) { take_packet(self->state, question, {}); });
+  auto query =
+      forwarded_query(state, question, *rules, token_for(state, question));
+  query.rules.has_recursors &= !may_need_recursor(state, question);
+  auto relay = [&state, question, lease](const std::string& response) {
+    relay_server_response(state, question, response);
+  };
+  if (state.help.store)
+    return resolve_through_store(self, question, std::move(query), relay);
+  request(self, by, at::resolve::value, std::move(query))
+      .then([relay](const remote_packet& reply) { relay(reply.bytes); },
+            [relay](caf::error&) { relay({}); });
 }
 
 dns_responder_actor::behavior_type

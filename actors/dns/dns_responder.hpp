@@ -15,6 +15,7 @@
 namespace praetor::actors {
 
 class agent_cache;
+class answer_store;
 struct serving_parts;
 
 /// The catalogue for one query: the same state from its first look-up to its
@@ -80,6 +81,12 @@ struct dns_freshness {
   bool use_cache = false;
   span cache_max_age{};
   bool serves_stale = false; // outage.serve_stale
+  bool forwards_all = false; // `use_cache` is explicitly false
+
+  /// Whether a client agent may answer from a copy that notices keep current.
+  bool allows_current_copy() const {
+    return allow_stale && !forwards_all && max_stale >= std::chrono::seconds(2);
+  }
 
   /// The oldest data that a client agent answers from; negative: none.
   span saved_age_max() const {
@@ -110,6 +117,9 @@ struct dns_helpers {
   std::shared_ptr<const agent_cache> views = {};
   /// Of the same loop. Null: clients are neither counted nor limited.
   const serving_parts* serving = nullptr;
+  /// Of a client agent. It needs `freshness` and `time`.
+  std::shared_ptr<answer_store> store = {};
+  std::shared_ptr<metrics_registry> counters = {}; // of stale answers
 };
 
 /// Queries that wait for a server. It is below the limit on all forwarded

@@ -17,7 +17,7 @@ std::shared_ptr<const dns_freshness> freshness_of(const agent_config& config) {
   auto& dns = config.dns;
   return std::make_shared<const dns_freshness>(dns_freshness{
       dns.allow_stale, dns.max_stale, dns.use_cache.value_or(false),
-      dns.cache_max_age, config.outage.serve_stale});
+      dns.cache_max_age, config.outage.serve_stale, dns.use_cache == false});
 }
 
 } // namespace

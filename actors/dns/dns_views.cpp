@@ -1,6 +1,7 @@
 #include "actors/dns/dns_views.hpp"
 
 #include "actors/dns/dns_clients.hpp"
+#include "actors/dns/dns_store.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/transport/reply_parts.hpp"
@@ -19,12 +20,12 @@ using fetched_views = std::map<std::string, view_result>;
 
 // Serves the lookups of services and nodes for one query. All other lookups go
 // to the base class, which has no catalog on a client agent.
-class cached_catalog final : public dns_view {
+class cached_catalog final : public partial_catalog {
 public:
   cached_catalog(const dns_responder_state& responder, const std::string& token,
                  const fetched_views& fetched)
-      : dns_view(*responder.memory, responder.memory->newest()),
-        responder_(responder), token_(token), fetched_(fetched) {}
+      : partial_catalog(responder, {}), responder_(responder), token_(token),
+        fetched_(fetched) {}
 
   // The endpoint also finds a node by a prefix of its ID, which DNS does not.
   std::shared_ptr<const model::node>
@@ -36,25 +37,13 @@ public:
   dns_entries_ptr service(std::string_view name) const override {
     return entries("/v1/health/service/", name);
   }
-  std::optional<model::proximity>
-  reach(const model::instance_subset& subset,
-        const dns::settings& rules) const override {
-    return last_read_ ? last_read_->reach(subset, rules) : std::nullopt;
-  }
   dns_entries_ptr connect(std::string_view name) const override {
     return entries("/v1/health/connect/", name);
   }
   dns_entries_ptr ingress(std::string_view name) const override {
     return entries("/v1/health/ingress/", name);
   }
-  // Every lookup, of whatever kind, begins with this call.
-  bool has_leader() const override {
-    ++unserved_;
-    return true;
-  }
-
-  /// True if views have served all lookups so far.
-  bool is_complete() const { return unserved_ == 0 && !was_asked(); }
+  bool is_stale() const { return is_stale_; }
   /// The first view that a lookup has lacked. Its ticket is not set.
   std::optional<view_query> take_missing() { return std::move(missing_); }
   /// Subscribes to a view that rarely changes, so that the agent learns at once
@@ -86,17 +75,14 @@ private:
 
   dns_entries_ptr entries(std::string_view path, std::string_view name) const {
     auto found = find(path, name);
-    last_read_ = found ? found->content : nullptr;
-    auto records = found ? found->content->entries() : nullptr;
-    unserved_ -= records ? 1 : 0;
-    return records;
+    is_stale_ |= found && found->source && !found->source->leader_known;
+    return entries_of(found ? found->content : nullptr);
   }
 
   const dns_responder_state& responder_;
   const std::string& token_;
   const fetched_views& fetched_;
-  mutable int unserved_ = 0;
-  mutable view_content_ptr last_read_;
+  mutable bool is_stale_ = false;
   mutable std::optional<view_query> missing_;
 };
 
@@ -137,7 +123,12 @@ bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
   if (outcome.what == kind::recurse || outcome.what == kind::drop)
     return outcome.what == kind::drop;
   if (outcome.what == kind::reply && catalog.is_complete()) {
-    question.from->send(std::move(outcome.bytes));
+    if (catalog.is_stale())
+      finish_stale(state, question, outcome.bytes);
+    if (outcome.bytes.empty())
+      send_failure(state, question);
+    else
+      question.from->send(std::move(outcome.bytes));
     return true;
   }
   catalog.watch_token();

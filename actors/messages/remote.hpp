@@ -5,6 +5,7 @@
 // state and forward their clients' requests to servers; servers forward
 // requests for other datacenters.
 
+#include "actors/messages/envelope.hpp"
 #include "dns/answer.hpp"
 #include "http/api_response.hpp"
 #include "http/read_options.hpp"
@@ -70,11 +71,11 @@ inline constexpr std::size_t remote_requests_max = 65'536;
 /// The header with the address of the client whose request a node forwards.
 inline constexpr const char* client_header = "X-Forwarded-For";
 
-/// When a client agent without servers may respond with a saved answer.
-enum class saved_use : std::uint8_t {
-  if_stale,
-  always,
-  never, // but its response is saved, whatever the route
+/// Whether a client agent's store keeps the response to a request.
+enum class copy_use : std::uint8_t {
+  if_lookup, // the route and the consistency mode decide
+  kept,      // whatever the route, but only for other requests
+  accepted,  // and this request takes the copy in an outage
 };
 
 /// Receives new results of a blocking query that stays open. Any thread may
@@ -98,8 +99,10 @@ struct remote_request {
   instant received_at = {};
   /// Saves a lookup if the sender has routed `target`. It is not transmitted.
   const http::route_policy* policy = nullptr;
-  saved_use saved = saved_use::if_stale; // not transmitted
-  update_listener on_update = {};        // not transmitted
+  // Nor are the remaining fields.
+  copy_use copy = copy_use::if_lookup;
+  update_listener on_update = {};
+  request_plan plan = {};
 };
 
 inline const http::route_policy& policy_of(const remote_request& request) {
@@ -128,7 +131,8 @@ inline bool is_read(const remote_request& request) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_request& x) {
   auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-         local_received_at, local_policy, local_saved, local_on_update] = x;
+         local_received_at, local_policy, local_copy, local_on_update,
+         local_plan] = x;
   return f(ticket, node, method, target, headers, body, shows_wan_addresses);
 }
 
@@ -149,14 +153,7 @@ struct remote_reply {
   std::shared_ptr<const std::string> queued_body = nullptr;
   client_id client{};
 
-  // These two are set by a client agent, and are not transmitted.
-  struct saved_answer {
-    bool has_acls = true;
-    std::optional<span> token_lifetime = {};
-  };
-  std::optional<saved_answer> saved = {}; // then `source` has its age
-  /// If the body is a patch or a delta, this saves the result of applying it.
-  std::function<void(const remote_reply&)> save_result = {};
+  reply_facts facts = {}; // transmitted only after `seal`
 };
 
 /// The value of a header that one of our nodes has set, or "".
@@ -170,8 +167,7 @@ inline std::string header_of(const remote_reply& from, std::string_view name) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_reply& x) {
   auto& [failure, status, content_type, headers, body, is_read, source,
-         local_records, local_queued_body, local_client, local_saved,
-         local_save_result] = x;
+         local_records, local_queued_body, local_client, local_facts] = x;
   return f(failure, status, content_type, headers, body, is_read, source);
 }
 
@@ -181,27 +177,28 @@ struct remote_question {
   dns::transport via = dns::transport::udp;
   dns::settings rules;
   std::string token; // the ACL token
-  // For the saved answers of a client agent; not transmitted.
-  span saved_age_max = span::min();
-  bool uses_cache = false; // then any failure gets the saved answer
-  client_id client{};
+  // These two are transmitted only after `seal`.
+  std::optional<client_id> client = {}; // so that clients can take turns
+  std::string service = {};
+  request_plan plan = {};
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_question& x) {
-  auto& [packet, via, rules, token, local_saved_age_max, local_uses_cache,
-         local_client] = x;
+  auto& [packet, via, rules, token, local_client, local_service, local_plan] =
+      x;
   return f(packet, via, rules, token);
 }
 
 /// The response; empty: send none.
 struct remote_packet {
   std::string bytes;
+  reply_facts facts = {}; // transmitted only after `seal`
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_packet& x) {
-  auto& [bytes] = x;
+  auto& [bytes, local_facts] = x;
   return f(bytes);
 }
 

@@ -5,10 +5,38 @@
 #include "actors/node/carrier.hpp"
 #include "actors/node/services.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
+#include "actors/serving/store/store_keeper.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/serving/views/record_reads.hpp"
 
 namespace praetor::actors {
+
+namespace {
+
+std::shared_ptr<answer_store> make_answer_store(const agent_info& node,
+                                                std::uint64_t memory_bytes) {
+  const auto& config = node.config;
+  const auto acl = make_access_rules(config);
+  store_settings settings{.outage = config.outage,
+                          .node_id = node.node.id,
+                          .dns = make_dns_settings(config, config.node_name),
+                          .token_ttl = acl.ttl,
+                          .denies_when_down =
+                              acl.while_down == down_policy::deny,
+                          .record_bytes_max = record_bytes_limit(memory_bytes),
+                          .seed = random_seed()};
+  if (config.default_query_time > span{})
+    settings.wait_default = config.default_query_time;
+  if (config.max_query_time > span{})
+    settings.wait_max = config.max_query_time;
+  if (config.server) { // it has only the views of other datacenters
+    settings.outage = {.serve_stale = false};
+    settings.bytes_max = 0;
+  }
+  return std::make_shared<answer_store>(std::move(settings));
+}
+
+} // namespace
 
 void node_services::spawn_client(const node_environment& environment) {
   auto& system = *environment.system;
@@ -23,27 +51,14 @@ void node_services::spawn_client(const node_environment& environment) {
   made->limit = limit_;
   made->has_acls = config.acl.enabled;
   made->agent_token = [this] { return agent_secret(*access.tokens->now()); };
-  const auto acl = make_access_rules(config);
-  saved_answer_settings saving{
-      .outage = config.outage,
-      .node_id = facts->node.id,
-      .datacenter = config.datacenter,
-      .token_ttl = acl.ttl,
-      .denies_when_down =
-          config.acl.enabled && acl.while_down == down_policy::deny,
-      .record_bytes_max = record_bytes_limit(environment.memory_bytes) / 2};
-  if (config.default_query_time > span{})
-    saving.wait_default = config.default_query_time;
-  if (config.max_query_time > span{})
-    saving.wait_max = config.max_query_time;
-  made->saved = std::make_shared<saved_answers>(std::move(saving));
+  made->store = store_ = make_answer_store(*facts, environment.memory_bytes);
   if (!config.dev_mode) {
     last_answers = std::make_shared<answer_file>(
-        made->saved, environment.open_disk(), config.data_dir,
+        store_, environment.open_disk(), config.data_dir,
         environment.read_host_time);
     const bool was_discarded = !last_answers->load();
     outlives_servers = config.outage.serve_stale &&
-                       (was_discarded || made->saved->history().applied > 0);
+                       (was_discarded || store_->history().applied > 0);
     made->writer = spawn_answer_writer(system, last_answers);
   }
   core.cluster = io::spawn_main(system, environment.core_loop.loop,
@@ -60,11 +75,12 @@ void node_services::spawn_agent_cache(const node_environment& environment) {
     loop->cache->use_records(lists);
   if (config.server && !datacenters_)
     return;
-  auto acl = make_access_rules(config);
-  view_settings settings;
-  settings.record_bytes_max = record_bytes;
-  settings.token_ttl = acl.ttl;
-  settings.denies_when_down = acl.while_down == down_policy::deny;
+  view_settings settings{
+      .store = store_ ? store_
+                      : make_answer_store(*facts, environment.memory_bytes)};
+  if (store_)
+    upkeep = caf::actor_cast<caf::actor>(
+        spawn_store_keeper(system, first.loop, per_loop.front()->services));
   if (!config.server)
     settings.last_contact = [shared = core.readers] {
       return shared->raft.last_contact();
@@ -89,6 +105,9 @@ void node_services::spawn_rpc_server(const node_environment& environment) {
   made->with = &per_loop.front()->services;
   made->seed = random_seed();
   made->body_bytes_max = make_bounds(config).body_bytes_for;
+  made->notifier = spawn_change_notifier(
+      system, first, core.keeper, record_bytes_limit(environment.memory_bytes));
+  upkeep = caf::actor_cast<caf::actor>(made->notifier);
   dns_helpers help;
   help.cluster = core.cluster;
   help.datacenters = datacenters_;

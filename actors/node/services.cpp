@@ -48,6 +48,9 @@ void node_services::configure(const agent_config& config,
                                    config.checks_policy.discard_output,
                                    std::move(saved)});
   dns.configure(config);
+  if (store_)
+    store_->set_dns(make_dns_settings(config, config.node_name),
+                    access.tokens ? dns_secret(*access.tokens->now()) : "");
   limit_->burst = config.limits.rpc_max_burst;
   limit_->rate = config.limits.rpc_rate;
   limit_->timeout = config.limits.rpc_client_timeout;
@@ -120,6 +123,7 @@ serving_parts node_services::common_parts(const node_environment& environment) {
       std::make_shared<const http::node_context>(std::move(context));
   common.tokens = access.tokens;
   common.cluster = core.cluster;
+  common.store = store_;
   common.raft = core.raft;
   common.datacenters = datacenters_;
   common.agent = own;
@@ -191,6 +195,8 @@ void node_services::spawn_dns(const node_environment& environment) {
   if (!config().server) {
     helpers.servers = core.cluster;
     helpers.views = last.views;
+    helpers.store = store_;
+    helpers.counters = environment.measured;
   }
   helpers.datacenters = datacenters_;
   helpers.access = last.access;

@@ -69,6 +69,8 @@ public:
   std::vector<std::unique_ptr<loop_services>> per_loop;
   rpc_server_actor rpc_server;               // of a server
   std::shared_ptr<answer_file> last_answers; // of a client agent with a disk
+  /// Keeps the store current on a client agent, and sends notices on a server.
+  caf::actor upkeep;
   /// The agent has answers to give even if it cannot join.
   bool outlives_servers = false;
   agent_actor own;
@@ -90,6 +92,7 @@ private:
   void spawn_rpc_server(const node_environment& environment);
 
   datacenters_actor datacenters_;
+  std::shared_ptr<answer_store> store_; // of a client agent
   server_rate_limiter rate_limiter_;
   std::shared_ptr<request_limit> limit_ = std::make_shared<request_limit>();
 };

@@ -2,8 +2,8 @@
 
 #include "actors/base/client_memory.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "actors/transport/reply_parts.hpp"
-#include "actors/transport/state_index.hpp"
 
 #include <algorithm>
 
@@ -109,12 +109,15 @@ struct forwarded_question {
 template <class Reply, class Question>
 void relay_reply(leader_client_state& state,
                  forwarded_question<Reply, Question>& job, Reply reply) {
-  if (auto index = job.is_relayed ? take_state_index(reply) : std::nullopt) {
+  if (job.is_relayed) {
+    unseal(reply);
     auto& status = state.readers->raft;
-    if (*index > state.readers->state.newest().shared()->applied)
-      status.set_relayed_index(std::max(*index, status.relayed_index()));
-    if (job.sender_takes_state_index)
-      set_state_index(reply, *index);
+    const auto index = reply.facts.state_index.value_or(0);
+    if (index > state.readers->state.newest().shared()->applied)
+      status.set_relayed_index(std::max(index, status.relayed_index()));
+    if (!job.sender_takes_state_index)
+      reply.facts.state_index.reset();
+    seal(reply);
   }
   job.promise.deliver(std::move(reply));
 }
@@ -208,17 +211,18 @@ begin_forwarding(leader_client_ptr self, Atom kind, const Question& what,
   job->until = wait_end(self->state);
   job->promise = self->make_response_promise<Reply>();
   job->is_relayed = self->state.readers->is_lagging_follower();
+  request_terms terms;
+  if constexpr (std::is_same_v<Question, remote_request>)
+    terms = terms_of(what);
   if (job->is_relayed) {
-    std::optional<modify_index> min_index;
-    if constexpr (std::is_same_v<Question, remote_request>)
-      min_index = min_index_of(what);
-    job->sender_takes_state_index = min_index.has_value();
+    job->sender_takes_state_index = terms.min_index.has_value();
     // A leader with a slow disk may be behind what this server has served.
     const auto& own = *self->state.readers;
-    set_min_index(job->what,
-                  std::max({min_index.value_or(0), own.raft.relayed_index(),
-                            own.state.newest().shared()->applied}));
+    terms.min_index =
+        std::max({terms.min_index.value_or(0), own.raft.relayed_index(),
+                  own.state.newest().shared()->applied});
   }
+  seal(job->what, terms);
   send_on(self, kind, job);
   return job->promise;
 }

@@ -2,7 +2,6 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "http/options.hpp"
-#include "protocol/base/duration.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -14,16 +13,8 @@ http::api_response to_api_response(const remote_reply& reply) {
     return {.body = reply.failure.text};
   // The agent's own endpoints set the header themselves.
   auto index = http::parse_uint(header_of(reply, "X-Consul-Index"));
-  http::api_response response{reply.status, reply.body,
-                              index ? *index : reply.source.index,
-                              reply.headers, reply.records};
-  if (reply.saved)
-    response.headers.push_back(
-        {saved_answer_header,
-         reply.saved->token_lifetime
-             ? format_duration(*reply.saved->token_lifetime)
-             : "unlimited"});
-  return response;
+  return {reply.status, reply.body, index ? *index : reply.source.index,
+          reply.headers, reply.records};
 }
 
 } // namespace
@@ -38,7 +29,7 @@ void call_api(caf::scheduled_actor* self, const api_endpoint& endpoint,
                      std::move(call.target),
                      std::move(call.headers),
                      std::move(call.body)};
-  rpc.saved = call.saved;
+  rpc.copy = call.copy;
   rpc.on_update = std::move(call.on_update);
   auto pending =
       endpoint.receiver

@@ -29,7 +29,7 @@ struct api_request {
   std::uint64_t ticket = 0; // lets a server cancel a blocking query
   std::string body = {};
   std::vector<http::header> headers = {};
-  saved_use saved = saved_use::if_stale;
+  copy_use copy = copy_use::if_lookup;
   /// For `own_api`. While a cached view has records, it passes each new version
   /// here. The request still ends with any other result, or with its `wait`.
   update_listener on_update = {};

@@ -25,6 +25,7 @@ struct admission_gates;
 struct adoption_parts;
 struct backup_access;
 class agent_cache;
+class answer_store;
 class server_rate_limiter;
 struct client_throttle;
 class loop_usage;
@@ -63,6 +64,7 @@ struct serving_parts {
   server_rate_limiter* rate_limiter = nullptr;   // null on client agents
   std::shared_ptr<admission_gates> admission;    // null: no load is shed
   std::shared_ptr<const agent_cache> views;    // null: everything is forwarded
+  std::shared_ptr<answer_store> store;         // null on servers
   consul_forwarder_actor consul_forwarder;     // null on client agents
   migration_operator_actor migration_operator; // null on client agents
   std::shared_ptr<const adoption_parts> adoption; // null on client agents

@@ -232,6 +232,7 @@ void member::end() {
   adopt(dns());
   adopt(services_->dns.of_other_nodes);
   adopt(services_->rpc_server);
+  adopt(services_->upkeep);
   adopt(services_->access.housekeeper);
   adopt(serving.watches);
   adopt(serving.snapshot_archiver);

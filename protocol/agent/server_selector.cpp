@@ -198,6 +198,12 @@ int server_selector::fleet_factor() const {
   return 1 + static_cast<int>(std::min<std::size_t>(agents_ / 2000, 2));
 }
 
+span server_selector::silence_max(const node_id& id) {
+  const auto* server = find(id);
+  return (ping_interval * fleet_factor()) + request_patience +
+         (server ? travel_time(server->load) : span{});
+}
+
 bool server_selector::is_late(const record& server, instant now) const {
   return now - server.load.oldest_request.value_or(now) >=
          request_patience + travel_time(server.load);

@@ -81,6 +81,8 @@ public:
   /// When the level became `none`, or the servers have changed since.
   instant outage_start() const { return outage_start_; }
   bool suspects_outage() const { return suspected_since_.has_value(); }
+  /// After this time, the response to the next ping is overdue.
+  span silence_max(const node_id& id);
   /// Whether the chosen server should refuse a read unless it is current.
   bool expects_current(instant now) const;
 

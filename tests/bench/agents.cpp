@@ -9,12 +9,13 @@
 
 #include "actors/messages/type_table.hpp"
 #include "actors/node/carrier.hpp"
-#include "actors/serving/outage/status_probe.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "protocol/agent/core.hpp"
 #include "tests/bench/deploy_lag.hpp"
+#include "tests/bench/followed_names.hpp"
 #include "tests/support/proposals.hpp"
 
 #include <caf/actor_system_config.hpp>
@@ -74,6 +75,10 @@ public:
       subscribe();
     else if (phase == "deploy")
       deploy();
+    else if (phase.starts_with("follow "))
+      follow(std::stoul(phase.substr(phase.find(' '))));
+    else if (phase == "churn")
+      churn();
     else if (phase == "gather" || phase == "leave")
       move_all(phase == "leave");
     else
@@ -249,6 +254,33 @@ private:
       turn(5);
   }
 
+  void send_unawaited(std::size_t i, remote_request request) {
+    request.node = members_.node(i).name;
+    ask(i, rpc_server_name, at::call::value, std::move(request));
+    under_way_ -= links_[i * each_].asked.erase(number_ - 1);
+  }
+
+  void follow(std::size_t names) {
+    is_following_ = true;
+    for_all([&](std::size_t i) {
+      send_unawaited(i, names_.follow(i, names));
+      ask(i, rpc_server_name, at::call::value, names_.fetch(i));
+    });
+  }
+
+  // Each followed service changes once, within the time of one poll.
+  void churn() {
+    constexpr auto services = followed_names::changing_services;
+    for (std::size_t i = 0; i < services; ++i) {
+      auto command = with_check(i, model::check_status::passing);
+      command.checks.front().output = std::to_string(number_);
+      propose(i, command);
+      for (auto end = steady_now() + notices::poll_wait / int{services};
+           steady_now() < end;)
+        turn(5);
+    }
+  }
+
   // All agents move to the first server, or away from it, within one interval
   // of their pings.
   void move_all(bool is_away) {
@@ -292,11 +324,8 @@ private:
     }
     // A limit for each turn keeps a saturated generator responsive.
     for (int left = is_following_ ? 32 : 0;
-         left > 0 && probes_.is_due(now, ping_interval() / agents); --left) {
-      const auto i = probes_.count % count_;
-      ask(i, rpc_server_name, at::call::value, make_status_probe(0));
-      under_way_ -= links_[i * each_].asked.erase(number_ - 1); // not awaited
-    }
+         left > 0 && probes_.is_due(now, ping_interval() / agents); --left)
+      send_unawaited(probes_.count % count_, make_status_probe(0));
     auto interval = io::link_limits().ping_interval;
     for (auto step = interval / 2 / std::ssize(links_);
          pings_.is_due(now, step);)
@@ -360,11 +389,14 @@ private:
     PRAETOR_ASSERT(answer);
     if (auto why = fault_of(*answer); !why.empty())
       give_up("a request has failed: " + why);
-    if (answer->match_elements<remote_reply>() &&
-        answer->get_as<remote_reply>(0).content_type ==
-            view_protocol::patch_type)
-      on_patch(static_cast<std::size_t>(&from - links_.data()) / each_,
-               answer->get_as<remote_reply>(0));
+    const auto agent = static_cast<std::size_t>(&from - links_.data()) / each_;
+    if (answer->match_elements<remote_reply>() && names_.is_active())
+      for (auto& next : names_.on_reply(agent, answer->get_as<remote_reply>(0)))
+        send_unawaited(agent, std::move(next));
+    else if (answer->match_elements<remote_reply>() &&
+             answer->get_as<remote_reply>(0).content_type ==
+                 view_protocol::patch_type)
+      on_patch(agent, answer->get_as<remote_reply>(0));
     else if (!is_following_)
       took_.push_back(steady_now() - from.asked.at(head->id));
     under_way_ -= from.asked.erase(head->id);
@@ -394,6 +426,7 @@ private:
   std::uint64_t number_ = 1;
   std::vector<span> took_;
   deploy_lag lag_;
+  followed_names names_;
   bool is_following_ = false;
   pace comparisons_, places_, pings_, probes_;
 };

@@ -21,6 +21,8 @@ from packages import keep_until_exit
 
 AGENTS = int(os.environ.get("PRAETOR_AGENTS", "10000"))
 CONNECTIONS = os.environ.get("PRAETOR_CONNECTIONS", "1")
+# If set, the agents only keep so many names current, such as "10,1000".
+NAMES = os.environ.get("PRAETOR_NAMES", "")
 PROGRAM = pathlib.Path(__file__).parents[2] / "build/tests/agents"
 QUIET_SECONDS = 60  # each agent and the leader compare the catalogue once
 
@@ -56,6 +58,16 @@ def term(node: Node) -> int:
     return int(node.get("/v1/agent/self")["Stats"]["raft"]["term"])
 
 
+def keep_names_current(fleet: Fleet) -> None:
+    fleet.run("20 quiet seconds without names", "20")
+    for names in NAMES.split(","):
+        fleet.run(f"each follows {names} names", f"follow {names}")
+        fleet.run("20 quiet seconds", "20")
+        fleet.run("20 seconds in which one name of each changes", "churn")
+        show("memory of all servers",
+             [sum(one.rss() for one in fleet.servers) / 2**20], "MiB")
+
+
 def three_servers(options: argparse.Namespace) -> None:
     cluster = Cluster(options.bin, keep_until_exit("praetor-bench-"), config={
         "log_level": "warn", "limits": {"rpc_max_conns_per_client": 0}})
@@ -77,6 +89,9 @@ def three_servers(options: argparse.Namespace) -> None:
         fleet.run("each registers a service", "register")
         fleet.run("each changes a check", "checks")
         equal(count(leader, "passing"), 2 * AGENTS + 3)
+        if NAMES:
+            keep_names_current(fleet)
+            return
         fleet.run(f"{QUIET_SECONDS} quiet seconds", str(QUIET_SECONDS))
         show("longest turn of the leader's Raft loop", [
             one["Value"] / 1000

@@ -133,7 +133,8 @@ def failover(binary, home):
     until("the client reaches that server", lambda: client.http(
         "GET", "/v1/status/leader").status == 200)
     check_new_state(client)  # from its saved answers
-    equal(client.http("GET", "/v1/catalog/service/db?stale").status, 500)
+    for path in "/v1/catalog/nodes?stale", "/v1/kv/?recurse&stale":
+        equal(client.http("GET", path).status, 500, path)
     leader.start()
     until("the client has the key again",
           lambda: is_value(client, "mode", b"new", "&stale"))

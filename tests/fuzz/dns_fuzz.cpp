@@ -7,6 +7,7 @@
 #include "dns/local_names.hpp"
 #include "dns/message.hpp"
 #include "dns/recursion.hpp"
+#include "dns/stale_mark.hpp"
 #include "protocol/base/assert.hpp"
 #include "tests/unit/dns/fake_catalogue.hpp"
 
@@ -67,8 +68,11 @@ void run(std::string_view packet, transport via, const settings& rules,
          const supplement& more) {
   prng chance(1);
   auto out = answer(packet, via, rules, catalogue(), chance, more);
-  if (out.what == dns::outcome::kind::reply)
-    check_legible(out.bytes);
+  if (out.what != dns::outcome::kind::reply)
+    return;
+  check_legible(out.bytes);
+  mark_stale(out.bytes, packet, via);
+  check_legible(out.bytes);
 }
 
 } // namespace
@@ -98,10 +102,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (auto ip = parse_address(bytes))
     PRAETOR_ASSERT(parse_address(format_address(*ip)) == ip);
   (void)decode_srv_response(bytes);
-  std::string reordered(bytes);
-  move_to_front(reordered, ip_address{.size = 4});
-  for (const auto& address : addresses_in(bytes))
-    move_to_front(reordered, address);
+  (void)addresses_in(bytes);
+  std::string marked(bytes);
+  query[header_size - 1] = 1; // with an OPT record
+  query.append("\0\0\x29\x10\0\0\0\0\0\0\0", 11);
+  mark_stale(marked, query, transport::tcp);
   std::string wire;
   (void)append_name(wire, bytes);
   (void)hosts_table(bytes).find(bytes);

@@ -96,7 +96,7 @@ void resolve_own_token(caf::scheduled_actor* self,
              {.target = "/v1/internal/acl/rules?datacenter=" +
                         http::encode_query(context->config().datacenter),
               .token = secret,
-              .saved = saved_use::never},
+              .copy = copy_use::kept},
              [=](const http::api_response& response) {
                if (response.status == 403)
                  return judge_own_token(*context, secret, response.failure());

@@ -207,35 +207,28 @@ void call_relay(http_session_ptr self, const Handle& relay,
 
 void send_remote_reply(http_session_ptr self, const remote_reply& reply) {
   auto response = from_remote(reply, *self->state.active().request);
-  if (reply.records) { // a saved answer that a view has fetched
-    self->state.active().stage = request_stage::executing{};
-    return respond_with_records(
-        active_handle(self), *self->state.services->readers,
-        "saved " + to_key(reply.records->identity), response, reply.source);
-  }
   auto client = [self] {
     return active_handle(self).client(active_token(self->state));
   };
   send_response(self, self->state.services->readers->count(response, client),
-                reply.is_read || reply.saved ? &reply.source : nullptr);
+                reply.is_read ? &reply.source : nullptr);
 }
 
 // Forwards the active request to a server of the local datacenter.
-void forward_to_server(http_session_ptr self, bool is_for_other_dc = false) {
+// `routed` is null if it is for another one.
+void forward_to_server(http_session_ptr self, const http::routed* routed) {
+  const bool is_for_other_dc = routed == nullptr;
   auto& services = *self->state.services;
-  services.measured->count("client.rpc", services.time->now());
   auto rpc = begin_forwarding(self, forward_relay::cluster_client);
   rpc.shows_wan_addresses =
       is_for_other_dc && services.node_context->translate_wan_addresses;
+  if (serve_through_store(self->state, active_handle(self), rpc, routed))
+    return;
+  services.measured->count("client.rpc", services.time->now());
   auto handle_reply = [=, &services](const remote_reply& reply) {
     if (!is_for_other_dc)
       note_server_response(services, reply);
-    if (reply.failure.code != errc::ok || reply.status >= 500)
-      services.measured->count(reply.failure.cause ==
-                                       error_cause::agent_rate_limit
-                                   ? "client.rpc.exceeded"
-                                   : "client.rpc.failed",
-                               services.time->now());
+    count_failed_rpc(services, reply);
     send_remote_reply(self, reply);
   };
   call_relay(self, services.cluster, handle_reply, std::move(rpc));
@@ -246,7 +239,7 @@ void forward_to_datacenter(http_session_ptr self,
                            const http::forward_action& action) {
   auto& services = *self->state.services;
   if (services.has_no_state)
-    return forward_to_server(self, true);
+    return forward_to_server(self, nullptr);
   if (!services.datacenters)
     return send_response(self, action.refused);
   services.count_request("rpc.cross-dc");
@@ -294,11 +287,11 @@ void execute_route(http_session_ptr self, http::routed&& routed,
   if (node == http::runs_on::transfer_owner)
     lacks_state = state.active().snapshot->via.has_value();
   if (lacks_state && routed.placement.needs_server())
-    return forward_to_server(self);
+    return forward_to_server(self, &routed);
   auto* local = std::get_if<http::agent_action>(&action);
   if (local && services.has_no_state && shared.gossip.enforces_agent_tokens()) {
     if (node == http::runs_on::gossip_member)
-      return forward_to_server(self);
+      return forward_to_server(self, &routed);
     // Anti-entropy needs a registration's token even if this agent has ACLs
     // disabled.
     if (!services.access)

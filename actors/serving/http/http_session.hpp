@@ -192,6 +192,13 @@ void respond_in_process(io::byte_stream& stream, const http::rendered& response,
 bool serve_from_view(http_session_state& session, const open_request& call,
                      http::routed& routed);
 
+/// Responds from the store, or sends the request through it.
+/// Returns false, without any effect, if the store has no use for it.
+bool serve_through_store(http_session_state& session, const open_request& call,
+                         remote_request& rpc, const http::routed* routed);
+/// Counts a forwarded request that has failed.
+void count_failed_rpc(const http_services& services, const remote_reply& reply);
+
 /// Withdraws the request of a disconnected client.
 void cancel_view_request(const http_services& services, std::uint64_t ticket);
 

@@ -3,6 +3,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/serving/http/compression.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
+#include "actors/serving/store/store_fetch.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
@@ -44,6 +45,23 @@ void send_view_result(http_session_state& session, const open_request& call,
     return call.answer(response, &source);
   session.active().stage = request_stage::executing{};
   respond_with_records(call, *session.services->readers, key, response, source);
+}
+
+void send_stored(http_session_state& session, const open_request& call,
+                 const view_snapshot& found) {
+  const auto& services = *session.services;
+  const auto& response = found.content->response();
+  const auto* source = found.source ? &*found.source : nullptr;
+  if (is_large(*response)) {
+    auto client = [&] { return call.account(); };
+    return call.answer(services.readers->count(response, client), source);
+  }
+  send_view_result(
+      session, call,
+      response->records ? "list " + to_key(response->records->identity) : "",
+      {found.content, found.source,
+       source ? source->cache : http::cache_use::none,
+       source ? source->age : span{}});
 }
 
 bool is_anonymous(const http_services& services, const http::request& request) {
@@ -121,6 +139,56 @@ bool serve_from_view(http_session_state& session, const open_request& call,
   request(call.actor(), services.views->actor(), at::read::value,
           *std::move(query))
       .then(if_awaited<view_result>(call, on_result), answer_failure(call));
+  return true;
+}
+
+void count_failed_rpc(const http_services& services,
+                      const remote_reply& reply) {
+  if (reply.failure.code != errc::ok || reply.status >= 500)
+    services.measured->count(reply.failure.cause ==
+                                     error_cause::agent_rate_limit
+                                 ? "client.rpc.exceeded"
+                                 : "client.rpc.failed",
+                             services.time->now());
+}
+
+bool serve_through_store(http_session_state& session, const open_request& call,
+                         remote_request& rpc, const http::routed* routed) {
+  const auto& services = *session.services;
+  auto kept = services.store
+                  ? store_request_of(rpc, services.node_context->datacenter)
+                  : std::nullopt;
+  if (!kept)
+    return false;
+  auto fetch = std::make_shared<store_fetch>(store_fetch{services.store.get(),
+                                                         services.time,
+                                                         services.cluster,
+                                                         {*std::move(kept)},
+                                                         {}});
+  const auto now = services.time->now();
+  if (auto hit = services.store->begin(fetch->read, rpc, now)) {
+    come_back(call, services);
+    services.count_request("cache.hit");
+    if (routed) // no server sees this request
+      session.usage.count(services, *session.active().request, *routed, true);
+    send_stored(session, call, *hit);
+    return true;
+  }
+  services.measured->count("client.rpc", now);
+  fetch->done = [&session, call](const remote_reply& reply,
+                                 const view_snapshot* found) {
+    if (!call.is_awaited())
+      return;
+    come_back(call, *session.services);
+    if (!found || !reply.facts.is_outage)
+      count_failed_rpc(*session.services, reply);
+    if (found)
+      send_stored(session, call, *found);
+    else
+      call.answer(from_remote(reply, *session.active().request));
+    call.go_on();
+  };
+  fetch_through_store(call.actor(), std::move(fetch), std::move(rpc));
   return true;
 }
 

@@ -42,7 +42,7 @@ remote_request to_remote(const http_services& services,
         ("max_stale=" + std::to_string(node.discovery_max_stale.count()) +
          "ns");
   made.policy = &asked.policy();
-  constexpr std::size_t usual_headers = 6;
+  constexpr std::size_t usual_headers = 7;
   made.headers.reserve(usual_headers);
   for (auto name : forwarded_headers)
     if (auto* value = asked.find_header(name))
@@ -69,10 +69,6 @@ http::rendered_ptr from_remote(const remote_reply& given,
   what->status = given.status;
   what->content_type = given.content_type;
   what->headers = given.headers;
-  what->body = given.queued_body; // of a reply that several clients share
-  what->records = given.records;
-  if (what->body || what->records)
-    return what;
   if (given.body.empty() && given.content_type.empty())
     return what;
   auto body = given.body;

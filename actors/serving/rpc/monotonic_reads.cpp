@@ -1,9 +1,10 @@
 #include "actors/serving/rpc/monotonic_reads.hpp"
 
 #include "actors/serving/execution.hpp"
-#include "actors/serving/outage/status_probe.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/packet_promise.hpp"
-#include "actors/transport/state_index.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
+#include "actors/transport/envelope_codec.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -24,11 +25,6 @@ void catch_up_with_leader(rpc_server_ptr self,
             done(reply.failure.code == errc::ok);
           },
           [done](caf::error&) { done(false); });
-}
-
-server_tag own_server_tag(const serving_parts& with) {
-  return tag_of_server(with.node_context->node_name,
-                       with.node_context->datacenter);
 }
 
 bool is_current_server(const serving_parts& with) {
@@ -54,17 +50,88 @@ modify_index served_index(const shared_state& source) {
   return std::max(relayed, source.state.newest().shared()->applied);
 }
 
-bool is_too_stale_for(const serving_parts& with,
-                      const remote_request& request) {
-  return !is_current_server(with) &&
-         requires_current(request, own_server_tag(with));
+bool declines(const serving_parts& with, const request_terms& terms) {
+  return with.readers->source().shutdown.is_draining() ||
+         (terms.requires_current && !is_current_server(with));
+}
+
+// The failure makes an agent repeat the request at another server. Released
+// agents only change their server, for which they look at the status and body.
+remote_reply sent_elsewhere() {
+  const auto refusal = http::error_reply(500, no_leader().text);
+  auto response = reply_head_of(*refusal, nullptr);
+  response.body = *refusal->body;
+  response.failure = no_leader();
+  return response;
+}
+
+modify_index log_index_of(const storage::state& state, modify_index index) {
+  return std::max(index, state.ahead + 1) - state.ahead;
+}
+
+void add_facts(const serving_parts& with, const rpc_server_state::call& ended,
+               remote_reply& head, std::shared_ptr<const std::string>& body) {
+  auto& facts = head.facts;
+  if (ended.is_led)
+    unseal(head);
+  if (ended.reports_state_index)
+    facts.state_index = served_index(with.readers->source());
+  if (ended.wants_facts && !ended.is_remote &&
+      (ended.reports_state_index || ended.is_write)) {
+    const auto state = with.readers->newest();
+    facts.ahead = state->ahead;
+    facts.read_from =
+        ended.reports_state_index ? ended.read_from : state->applied;
+    if (head.is_read)
+      facts.changed_at = log_index_of(*state, head.source.index);
+    else if (ended.written_at > 0)
+      facts.changed_at = log_index_of(*state, ended.written_at);
+    facts.is_unchanged = ended.held_body != 0 && facts.read_from > 0 &&
+                         head.status == 200 && body &&
+                         body_tag(*body) == ended.held_body;
+    if (facts.is_unchanged)
+      body = nullptr;
+  }
+  // It is read last, so it is at least as new as the indexes say.
+  if (ended.grant_token && !facts.grant)
+    facts.grant = grant_for(with, *ended.grant_token, head.status);
+  seal(head);
+}
+
+caf::typed_response_promise<remote_reply>
+pass_poll(rpc_server_ptr self, const remote_request& poll) {
+  auto promise = self->make_response_promise<remote_reply>();
+  const auto& source = self->state.with->readers->source();
+  const auto terms = terms_of(poll, self->state.tag);
+  auto respond = [promise, &source](remote_reply& report) mutable {
+    report.facts.state_index = served_index(source);
+    seal(report);
+    promise.deliver(std::move(report));
+  };
+  auto pass = [=, &source](bool has_caught_up) mutable {
+    if (has_caught_up)
+      request(self, self->state.notifier, at::call::value, poll,
+              served_index(source))
+          .then_take(respond, [](caf::error&) {}); // the node is stopping
+    else
+      promise.deliver(sent_elsewhere());
+  };
+  if (declines(*self->state.with, terms) || source.is_lagging_follower())
+    pass(false);
+  else if (served_index(source) >= terms.min_index.value_or(0))
+    pass(true);
+  else
+    catch_up_with_leader(self, pass);
+  return promise;
 }
 
 void execute_monotonic(rpc_server_ptr self, const open_request& to,
                        http::action&& action, modify_index min_index,
                        const std::function<void()>& send_elsewhere) {
   auto run = [self, to](http::action&& read) {
-    self->state.calls.at(to.number).reports_state_index = true;
+    auto& call = self->state.calls.at(to.number);
+    call.reports_state_index = true;
+    call.read_from = self->state.with->readers->newest().shared()->applied;
     std::string no_body;
     execute(to, *self->state.with, std::move(read), no_body);
   };
@@ -86,8 +153,9 @@ report_status(rpc_server_ptr self, const remote_request& probe,
               modify_index known_index) {
   auto promise = self->make_response_promise<remote_reply>();
   const auto& source = self->state.with->readers->source();
-  const auto min_index = min_index_of(probe).value_or(0);
-  const bool wants_history = min_index_of(probe).has_value();
+  const auto terms = terms_of(probe, self->state.tag);
+  const auto min_index = terms.min_index.value_or(0);
+  const bool wants_history = terms.min_index.has_value();
   auto respond = [=, &source](bool has_caught_up) mutable {
     auto state = source.state.newest();
     server_status status{.is_current = is_current_server(*self->state.with)};
@@ -96,11 +164,17 @@ report_status(rpc_server_ptr self, const remote_request& probe,
       status.level = source.raft.current_leadership()->leader_known
                          ? agent::service_level::full
                          : agent::service_level::stale_reads;
+    else if (terms.server && source.can_serve_stale_reads())
+      status.level = agent::service_level::stale_reads; // for some subjects
     if (wants_history &&
         (has_caught_up ||
          state->applied >= std::max<modify_index>(known_index, 1)))
       status.history = history_of(*state);
-    promise.deliver(to_reply(status));
+    auto reply = to_reply(status);
+    if (terms.server)
+      reply.facts = {.read_from = state->applied, .ahead = state->ahead};
+    seal(reply);
+    promise.deliver(std::move(reply));
   };
   if (source.can_serve_stale_reads() &&
       served_index(source) >= std::max(min_index, known_index))
@@ -115,26 +189,21 @@ resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded) {
   auto promise = self->make_response_promise<remote_packet>();
   auto& source = self->state.with->readers->source();
   auto rules = std::make_shared<dns::settings>(forwarded.rules);
-  auto min_index = take_min_index(*rules);
   const auto& with = *self->state.with;
-  const auto terms = take_terms(*rules, own_server_tag(with));
-  dns::unpack_options(*rules);
-  auto port =
-      std::make_shared<packet_promise>(promise, min_index ? &source : nullptr);
-  if (terms && terms->requires_current && !is_current_server(with)) {
-    port->deliver(refused_packet());
+  dns_question question;
+  const auto terms = unseal(*rules, question.client, self->state.tag);
+  if (terms.requires_current && !is_current_server(with)) {
+    promise.deliver(refused_packet());
     return promise;
   }
-  if (terms && with.access)
-    port->add_grant(with, forwarded.token);
-  dns_question question;
+  auto port =
+      std::make_shared<packet_promise>(promise, with, terms, forwarded.token);
   question.packet = std::make_shared<const std::string>(forwarded.packet);
   question.via = forwarded.via;
   question.from = port;
-  question.client = take_dns_client(*rules);
   question.rules = std::move(rules);
   question.token = forwarded.token;
-  if (served_index(source) >= min_index.value_or(0)) {
+  if (served_index(source) >= terms.min_index.value_or(0)) {
     self->send(self->state.dns, at::received::value, std::move(question));
     return promise;
   }

@@ -1,7 +1,7 @@
 #pragma once
 
 // Executes forwarded reads on a state that is no older than any that their
-// sender has read before (actors/transport/state_index.hpp).
+// sender has read before, and states which that was (messages/envelope.hpp).
 
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "http/action.hpp"
@@ -14,8 +14,18 @@ bool reads_state(const http::action& action);
 /// The highest log index that a response of this server can reflect so far.
 modify_index served_index(const shared_state& source);
 
-/// Whether the request is only for a current server, and this one is not.
-bool is_too_stale_for(const serving_parts& with, const remote_request& request);
+/// Whether the request must get `sent_elsewhere`.
+bool declines(const serving_parts& with, const request_terms& terms);
+remote_reply sent_elsewhere();
+
+/// Seals the response. Removes its body if the sender has it.
+void add_facts(const serving_parts& with, const rpc_server_state::call& ended,
+               remote_reply& head, std::shared_ptr<const std::string>& body);
+/// The log index for one that clients see.
+modify_index log_index_of(const storage::state& state, modify_index index);
+
+caf::typed_response_promise<remote_reply> pass_poll(rpc_server_ptr self,
+                                                    const remote_request& poll);
 
 /// Executes an action that `reads_state`, or calls `send_elsewhere` if this
 /// server cannot reach `min_index`.
@@ -23,7 +33,7 @@ void execute_monotonic(rpc_server_ptr self, const open_request& to,
                        http::action&& action, modify_index min_index,
                        const std::function<void()>& send_elsewhere);
 
-/// Responds to a probe of outage/status_probe.hpp.
+/// Responds to a probe of status_probe.hpp.
 caf::typed_response_promise<remote_reply>
 report_status(rpc_server_ptr self, const remote_request& probe,
               modify_index known_index);

@@ -9,9 +9,9 @@ namespace {
 // The headers include the ACL token.
 auto without_ticket(const remote_request& request) {
   const auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-               received_at, policy, saved, on_update] = request;
+               received_at, policy, copy, on_update, plan] = request;
   return std::tie(target, headers, node, method, body, shows_wan_addresses,
-                  saved);
+                  plan);
 }
 
 } // namespace

@@ -6,17 +6,16 @@
 #include "actors/runtime/client_turns.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
-#include "actors/serving/outage/status_probe.hpp"
-#include "actors/serving/outage/token_grant.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/monotonic_reads.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
 #include "actors/serving/secondary/acl_home.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/serving/views/view_stamp.hpp"
 #include "actors/transport/answer_ref.hpp"
-#include "actors/transport/state_index.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
@@ -59,6 +58,7 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   state.numbers.erase(one.ticket);
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);
+  add_facts(*state.with, one, head, body);
   if (const auto& token = one.throttled_view_token)
     head.headers.push_back(
         {view_protocol::stamp_header, view_stamp(*state.with, *token)});
@@ -67,12 +67,6 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
           one.watch.end(*state.with, head.status, body ? *body : head.body))
     describe_request(*state.with, *sample, one.by, one.usage.client(), nullptr);
   check_views_later(self);
-  if (one.grant_token) {
-    head.headers.reserve(head.headers.size() + 2);
-    set_grant(head, grant_for(*state.with, *one.grant_token, head.status));
-  }
-  if (one.reports_state_index)
-    set_state_index(head, served_index(state.with->readers->source()));
   if (body && io::queues_body(one.sender, head, body->size())) {
     head.queued_body = std::move(body);
     head.client = one.usage.client();
@@ -114,6 +108,7 @@ public:
   bool take_outcome(std::uint64_t number,
                     const model::outcome& outcome) override {
     auto& calls = self_->state.calls;
+    calls.at(number).written_at = outcome.index;
     if (!calls.at(number).on_outcome)
       return false;
     calls.extract(number).mapped().on_outcome(outcome);
@@ -199,14 +194,6 @@ remote_reply refusal(int status, const std::string& why) {
   return out;
 }
 
-// The failure makes an agent repeat the request at another server. Released
-// agents only change their server, for which they look at the status and body.
-remote_reply sent_elsewhere() {
-  auto response = refusal(500, no_leader().text);
-  response.failure = no_leader();
-  return response;
-}
-
 // A write waits here rather than in `leader_client`, so that its agent can
 // still withdraw it and send it to a server that has a leader.
 void execute_with_leader(rpc_server_ptr self, const open_request& to,
@@ -271,7 +258,8 @@ void cancel_repeated_query(rpc_server_ptr self, std::uint64_t ticket) {
 
 void route_call(rpc_server_ptr self, const open_request& to,
                 const remote_request& asked, http::request& request,
-                const std::string& token) {
+                const std::string& token,
+                std::optional<modify_index> min_index) {
   auto& state = self->state;
   auto& one = state.calls.at(to.number);
   auto& source = state.with->readers->source();
@@ -291,7 +279,7 @@ void route_call(rpc_server_ptr self, const open_request& to,
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
   else if (routed.placement.node != http::runs_on::local_agent)
-    execute_here(self, to, std::move(what), request, min_index_of(asked));
+    execute_here(self, to, std::move(what), request, min_index);
   else
     to.answer(http::error_reply(
         400, "this endpoint cannot be forwarded to a server"));
@@ -322,7 +310,8 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     promise.deliver(std::move(response));
     source.shutdown.count_remote_writes(-writes);
   };
-  if (source.shutdown.is_draining() || is_too_stale_for(*state.with, asked)) {
+  const auto terms = terms_of(asked, state.tag);
+  if (declines(*state.with, terms)) {
     respond(sent_elsewhere());
     return promise;
   }
@@ -345,19 +334,21 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   if (asked.ticket != 0)
     state.numbers.emplace(asked.ticket, to.number);
   auto token = http::token_of(request);
-  if (!forwarded_header(asked, grant_header).empty())
+  one.wants_facts = terms.server.has_value();
+  one.held_body = terms.held_body;
+  if (terms.wants_grant)
     one.grant_token = token;
   one.usage.begin(to, *state.with, token);
   one.request_bytes =
       (4 * (asked.target.size() + token.size())) + (2 * asked.body.size());
   if (!io::is_contended())
-    route_call(self, to, asked, request, token);
+    route_call(self, to, asked, request, token, terms.min_index);
   else
     io::await_turn(self, one.usage.client(), [=]() mutable {
       if (!to.is_awaited())
         return;
       self->state.calls.at(to.number).usage.begin(to, *self->state.with, token);
-      route_call(self, to, asked, request, token);
+      route_call(self, to, asked, request, token, terms.min_index);
     });
   return promise;
 }
@@ -451,11 +442,15 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
   PRAETOR_ASSERT(state.dns);
   state.answers = std::make_unique<rpc_responder>(self);
   state.rests = reply_rests(state.seed);
+  const auto& node = *state.with->node_context;
+  state.tag = tag_of_server(node.node_name, node.datacenter);
   state.views = std::make_unique<view_publisher>(*state.with, ~state.seed);
   // CAF would print each unknown message, with any token in it.
   self->set_default_handler(caf::drop);
   return {
       [=](at::call, const remote_request& asked) {
+        if (self->state.notifier && is_poll(asked))
+          return pass_poll(self, asked);
         auto known_index = known_index_in(asked);
         return known_index ? report_status(self, asked, *known_index)
                            : call(self, asked);

@@ -5,6 +5,7 @@
 #include "actors/serving/clients/outcomes.hpp"
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"
+#include "actors/serving/store/change_notifier.hpp"
 #include "actors/serving/views/view_publisher.hpp"
 #include "actors/transport/reply_parts.hpp"
 #include "http/routes/placement.hpp"
@@ -17,7 +18,8 @@ inline constexpr std::size_t contexts_kept_max = 1024;
 struct rpc_server_parts {
   rpc_server_parts() = default;
   const serving_parts* with = nullptr;
-  dns_responder_actor dns; // without recursors, on the same loop
+  dns_responder_actor dns;        // without recursors, on the same loop
+  change_notifier_actor notifier; // null: polls are not understood
   std::uint64_t seed = 1;
   /// This server's limit for the body of a request; empty: none.
   std::function<std::uint64_t(const http::request&)> body_bytes_max;
@@ -39,8 +41,14 @@ struct rpc_server_state : rpc_server_parts {
     bool is_remote = false; // another datacenter carries it out
     bool is_led = false;    // the leader does, as our state falls behind
     bool takes_parts = false;
-    bool reports_state_index = false;       // see transport/state_index.hpp
-    std::optional<std::string> grant_token; // see outage/token_grant.hpp
+    // -- for the `reply_facts`
+    bool reports_state_index = false;
+    bool wants_facts = false;
+    std::uint64_t held_body = 0;
+    modify_index read_from = 0;
+    modify_index written_at = 0;
+    std::optional<std::string> grant_token;
+
     std::optional<std::string> throttled_view_token;
     bool is_write = false;
     bool awaits_leader = false; // a write that has not been proposed yet
@@ -56,6 +64,7 @@ struct rpc_server_state : rpc_server_parts {
     std::shared_ptr<client_presence> presence; // created on demand
   };
 
+  server_tag tag{};
   std::unique_ptr<responder> answers;             // the server's own
   std::map<std::uint64_t, call> calls;            // by our own number
   std::map<std::uint64_t, std::uint64_t> numbers; // by ticket

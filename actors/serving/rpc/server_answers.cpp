@@ -1,13 +1,15 @@
-// Records the servers' responses in the saved answers, and decides when to
-// write them to the data directory.
+// Passes what the servers' responses say on to the store, and decides when to
+// write it to the data directory.
 
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
-#include "actors/serving/views/other_tokens.hpp"
-#include "actors/serving/views/view_protocol.hpp"
-#include "dns/recursion.hpp"
+#include "actors/serving/store/store_fetch.hpp"
+#include "protocol/base/duration.hpp"
 
 namespace praetor::actors {
+
 namespace {
 
 // Lets one write cover the requests of an application that is starting.
@@ -15,108 +17,97 @@ constexpr span answer_save_delay = std::chrono::seconds(1);
 // After a crash, an unchanged response seems older by up to this time.
 constexpr span answer_age_interval = std::chrono::minutes(5);
 
-bool is_difference(const remote_reply& reply) {
-  return reply.content_type == view_protocol::patch_type ||
-         !header_of(reply, view_protocol::delta_header).empty();
-}
-
-using token_grants = std::vector<std::pair<std::string, token_grant>>;
-
-token_grants grants_of_other_tokens(const remote_request& request,
-                                    const remote_reply& reply) {
-  token_grants grants;
-  const auto reports = token_reports_in(reply);
-  if (reports.empty())
-    return grants;
-  auto tokens = other_tokens_in(request.headers);
-  for (std::size_t i = 0; i < std::min(tokens.size(), reports.size()); ++i)
-    if (const auto& rights = reports[i].rights)
-      grants.emplace_back(std::move(tokens[i].secret),
-                          token_grant{*rights, reports[i].lifetime});
-  return grants;
-}
-
-// The first view that can apply a difference saves the result for all tokens.
-struct late_answer {
-  std::shared_ptr<saved_answers> answers; // null once it is saved
-  saved_request request;
-  answer_origin origin;
-  token_grants others;
-
-  void save(const remote_reply& whole) {
-    const auto store = std::exchange(answers, nullptr);
-    if (!store)
-      return;
-    store->put_late(request, whole, origin);
-    for (auto& [token, grant] : others) {
-      request.client = client_of(token, {});
-      request.token = std::move(token);
-      origin.grant = grant;
-      store->put_late(request, whole, origin);
-    }
-  }
-};
-
-} // namespace
-
-bool accept_state_index(server_client_ptr self, modify_index min_index,
-                        std::optional<modify_index> state_index) {
+// A server responds from below the minimum only if its leader has confirmed
+// that there is nothing newer. The cluster was then rebuilt or has lost a part
+// of its log, so the old indexes mean nothing any more.
+bool accept_lower_index(server_client_ptr self, modify_index min_index,
+                        modify_index state_index) {
   auto& state = self->state;
-  if (state.saved && state_index && *state_index < min_index) {
-    auto& cluster = state.outage.cluster;
-    check_servers(self, true);
-    if (cluster.needs_proof() && *state_index < cluster.known().applied) {
-      for (auto& [id, server] : state.servers)
-        server.proven_until = {};
-      return false;
-    }
-    state.saved->forget_indexes();
+  const auto& cluster = state.outage.cluster;
+  check_servers(self, true);
+  if (cluster.needs_proof() && state_index < cluster.known().applied) {
+    for (auto& [id, server] : state.servers)
+      server.proven_until = {};
+    return false;
   }
-  state.floor.observe(min_index, state_index);
+  if (min_index > state.floor) // another response has shown it already
+    return true;
+  state.floor = state_index;
+  if (state.store)
+    state.store->forget_indexes();
   return true;
 }
 
-void remember_reply(server_client_ptr self, const remote_request& request,
-                    const std::optional<saved_request>& saved,
-                    remote_reply& reply, modify_index state_index) {
-  auto& state = self->state;
-  const answer_origin origin{state.time->now(), state_index, take_grant(reply)};
-  if (reply.status == 200 && (state_index > 0 || !is_read(request)))
-    state.selector.on_success(origin.received_at);
-  // Another server may have a leader, and thus newer data.
-  if (reply.status == 200 && reply.is_read && !reply.source.leader_known &&
-      state_index > 0)
-    check_servers(self);
-  save_soon(self);
-  auto others = grants_of_other_tokens(request, reply);
-  // Other tokens get only a patch, which means that their grants are unchanged.
-  if (reply.content_type != view_protocol::patch_type)
-    for (const auto& [token, grant] : std::exchange(others, {}))
-      state.saved->note_grant(token, grant, origin.received_at);
-  if (saved && !is_difference(reply)) {
-    state.saved->put(*saved, reply, origin);
-    return;
-  }
-  if (origin.grant)
-    state.saved->note_grant(
-        std::string(forwarded_header(request, "X-Consul-Token")), *origin.grant,
-        origin.received_at);
-  if (saved)
-    reply.save_result =
-        std::bind_front(&late_answer::save,
-                        std::make_shared<late_answer>(late_answer{
-                            state.saved, *saved, origin, std::move(others)}));
+remote_reply reply_with_copy(const view_snapshot& copy, instant now) {
+  const auto& response = *copy.content->response();
+  auto reply = reply_head_of(response, copy.source ? &*copy.source : nullptr);
+  reply.body = response.body ? *response.body : "";
+  const auto expiry = copy.rights.valid_until;
+  reply.headers.push_back(
+      {saved_answer_header,
+       expiry == instant::max() ? "unlimited" : format_duration(expiry - now)});
+  return reply;
 }
 
-void remember_packet(server_client_ptr self, const saved_request& saved,
-                     std::string& packet, const answer_origin& origin) {
-  if (!dns::is_settled(packet))
-    return;
-  self->state.selector.on_success(origin.received_at);
-  remote_reply reply{.status = 200, .body = std::move(packet)};
-  self->state.saved->put(saved, reply, origin);
-  packet = std::move(reply.body);
+} // namespace
+
+bool accept_facts(server_client_ptr self, const server_client_state::job& job,
+                  const std::string& token, reply_facts& facts) {
+  auto& state = self->state;
+  const auto state_index = facts.state_index.value_or(job.min_index);
+  if (state_index < job.min_index &&
+      !accept_lower_index(self, job.min_index, state_index))
+    return false;
+  state.floor =
+      std::max({state.floor, facts.state_index.value_or(0), facts.read_from});
+  if (!state.store) { // they mean nothing in this datacenter
+    facts = {};
+    return true;
+  }
+  facts.min_index = job.min_index;
+  facts.serial = ++state.replies;
+  if (facts.read_from > 0)
+    state.ahead = facts.ahead;
   save_soon(self);
+  const bool has_latest_rights =
+      state.store->note_reply(token, facts, state.time->now());
+  if (!has_latest_rights && job.plan.subject_index &&
+      state.outage.are_servers_behind)
+    return false;
+  if (job.plan.sent_for != request_plan::purpose::client)
+    return true;
+  const auto shown = facts.changed_at > 0
+                         ? facts.changed_at
+                         : facts.state_index.value_or(facts.read_from);
+  raise_floor(state, std::min(shown, facts.state_index.value_or(shown)));
+  return true;
+}
+
+void raise_floor(server_client_state& state, modify_index index) {
+  state.floor = std::max(state.floor, index);
+  state.store->note_shown(index);
+}
+
+void call_through_store(server_client_ptr self, remote_request request,
+                        const caf::response_promise& client) {
+  auto& state = self->state;
+  auto kept = store_request_of(request, state.store->settings().dns.datacenter);
+  PRAETOR_ASSERT(kept && kept->is_internal);
+  auto done = [promise = client, &state](const remote_reply& reply,
+                                         const view_snapshot* copy) mutable {
+    promise.deliver(copy && reply.facts.is_outage
+                        ? reply_with_copy(*copy, state.time->now())
+                        : reply);
+  };
+  auto fetch = std::make_shared<store_fetch>(
+      store_fetch{state.store.get(),
+                  state.time,
+                  caf::actor_cast<cluster_client_actor>(self),
+                  {*std::move(kept)},
+                  done});
+  request.plan = state.store->begin_fetch(fetch->read, 0, state.time->now());
+  request.copy = copy_use::if_lookup;
+  fetch_through_store(self, std::move(fetch), std::move(request));
 }
 
 void save_soon(server_client_ptr self) {
@@ -133,7 +124,7 @@ void on_save_due(server_client_ptr self) {
 void save_answers(server_client_ptr self) {
   auto& state = self->state;
   auto& outage = state.outage;
-  const auto change = state.saved->unsaved();
+  const auto change = state.store->unsaved();
   if (!state.writer || change == unsaved_change::none)
     return;
   save_soon(self);

@@ -43,7 +43,7 @@ void send(server_client_ptr self, const job_ptr& one) {
   if (one->is_canceled)
     return one->give_up(fail(errc::unavailable, "the request was canceled"));
   state.selector.rebalance_if_due(state.time->now());
-  if (state.saved && divert(self, one))
+  if (state.store && divert(self, one))
     return;
   if (!state.selector.has_servers())
     return one->give_up(no_known_server());
@@ -90,7 +90,11 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
   auto promise = self->make_response_promise<model::outcome>();
   const auto ticket = ticket_of(command);
   auto finish = [=](const model::outcome& outcome) mutable {
-    self->state.asked.erase(ticket);
+    auto& state = self->state;
+    state.asked.erase(ticket);
+    if (state.ahead && outcome.failure.code == errc::ok &&
+        outcome.index > *state.ahead)
+      raise_floor(state, outcome.index - *state.ahead);
     promise.deliver(outcome);
   };
   begin_job(
@@ -124,7 +128,6 @@ remote_reply failure_reply(error cause) {
 }
 
 struct pending_call : read_batch::group {
-  std::optional<saved_request> saved;
   std::optional<instant> sent_at = {}; // of a blocking query
 };
 
@@ -133,11 +136,6 @@ void deliver_to_clients(server_client_ptr self, pending_call& rpc,
   self->state.asked.erase(rpc.request.ticket);
   if (self->state.has_acls)
     self->state.rate.observe(rpc.request, reply.status);
-  // Saves each HTTP session a copy. A large body is charged to each of them.
-  constexpr std::size_t shared_body_bytes_max = 32U << 10;
-  if (rpc.clients.size() > 1 && reply.status == 200 && !reply.body.empty() &&
-      reply.body.size() <= shared_body_bytes_max)
-    reply.queued_body = std::make_shared<const std::string>(reply.body);
   auto shared_reply = caf::make_message(std::move(reply));
   for (auto& client : rpc.clients)
     client.deliver(shared_reply);
@@ -145,45 +143,39 @@ void deliver_to_clients(server_client_ptr self, pending_call& rpc,
 
 void finish_call(server_client_ptr self, const job_ptr& job, pending_call& rpc,
                  remote_reply&& reply) {
-  auto state_index = take_state_index(reply);
-  if (!accept_state_index(self, min_index_of(rpc.request).value_or(0),
-                          state_index))
+  auto& state = self->state;
+  unseal(reply);
+  if (!accept_facts(
+          self, *job,
+          std::string(forwarded_header(rpc.request, "X-Consul-Token")),
+          reply.facts))
     return hold_refused(self, job, no_leader());
-  if (self->state.saved)
-    remember_reply(self, rpc.request, rpc.saved, reply,
-                   state_index.value_or(0));
+  const bool has_state = reply.facts.state_index.has_value();
+  if (state.store && reply.status == 200 &&
+      (has_state || !is_read(rpc.request)))
+    state.selector.on_success(state.time->now());
+  // Another server may have a leader, and thus newer data.
+  if (reply.status == 200 && reply.is_read && !reply.source.leader_known &&
+      has_state)
+    check_servers(self);
+  // It is sent again as a stale read.
+  if (job->plan.may_be_stale && !job->is_stale && lacks_leader(reply) &&
+      has_state && job->losses++ <= lost_questions_max) {
+    job->until = state.time->now() + state.leader_wait;
+    return hold(self, job, no_leader());
+  }
   deliver_to_clients(self, rpc, std::move(reply));
 }
 
-// The job's `send` must keep `rpc` alive.
-job_ptr make_call_job(server_client_ptr self, pending_call& rpc) {
+job_ptr make_call_job(server_client_ptr self, const pending_call& rpc) {
   auto job = std::make_shared<client_job>();
   job->ticket = rpc.request.ticket;
   if (rpc.request.target == std::string_view(http::doctor::leader_path) &&
       !forwarded_header(rpc.request, http::doctor::marker_header).empty())
     job->until = self->state.time->now() + std::chrono::seconds(2);
-  const auto& answers = self->state.saved;
-  if (!answers)
-    return job;
-  rpc.request.headers.push_back({std::string(grant_header), "1"});
-  job->fails_early = rpc.request.saved != saved_use::if_stale;
-  if (answers->settings().outage.serve_stale)
-    rpc.saved = saved_request_of(rpc.request, answers->settings().datacenter);
-  if (!rpc.saved || !rpc.saved->accepts_saved())
-    return job;
-  job->saved = &*rpc.saved;
-  job->fails_early = true;
-  if (const auto& limits = answers->settings(); rpc.saved->index > 0)
-    job->wait_until = self->state.time->now() +
-                      std::min(rpc.saved->wait > span{} ? rpc.saved->wait
-                                                        : limits.wait_default,
-                               limits.wait_max);
-  job->replay = [self, &rpc] {
-    auto reply = self->state.saved->find(*rpc.saved, self->state.time->now());
-    if (reply)
-      deliver_to_clients(self, rpc, std::move(*reply));
-    return reply.has_value();
-  };
+  job->plan = rpc.request.plan;
+  if (job->plan.wait > span{})
+    job->wait_until = self->state.time->now() + job->plan.wait;
   return job;
 }
 
@@ -193,6 +185,8 @@ void set_pace(client_job& job, const remote_request& request,
   const auto& policy = policy_of(request);
   if (is_later_step || may_take_long(request) || follows_changes(request))
     job.expected = is_read(request) && !is_later_step ? watch : transfer;
+  if (job.plan.sent_for == request_plan::purpose::waiting_poll)
+    job.expected = watch;
   job.may_time_out = is_later_step ? is_read(request)
                                    : job.expected == quick &&
                                          !policy.has(http::trait::snapshot);
@@ -204,14 +198,32 @@ void prepare_watch(client_job& job, pending_call& rpc, instant now) {
   if (auto earlier = std::exchange(rpc.sent_at, now))
     shorten_wait(rpc.request, now - *earlier);
   // A view must know at once that it is no longer kept current.
-  if (is_subscription(rpc.request)) {
+  if (is_subscription(rpc.request) ||
+      job.plan.sent_for == request_plan::purpose::waiting_poll) {
     job.until = {};
     job.losses = lost_questions_max;
   }
 }
 
+void prepare_attempt(server_client_state& state, client_job& job,
+                     pending_call& rpc) {
+  auto& target = rpc.request.target;
+  if (job.expected == server_client_state::pace::watch)
+    prepare_watch(job, rpc, state.time->now());
+  if (job.plan.sent_for >= request_plan::purpose::poll)
+    state.polled_server = state.selector.chosen();
+  constexpr std::string_view stale = "stale";
+  if (std::exchange(job.is_stale,
+                    job.plan.may_be_stale && state.outage.suspends_syncs))
+    target.resize(target.size() - 1 - stale.size());
+  if (job.is_stale)
+    target.append(target.find('?') == std::string::npos ? "?" : "&")
+        .append(stale);
+  seal(rpc.request, terms_for(state, job));
+}
+
 void send_call(server_client_ptr self, read_batch::group group) {
-  auto rpc = std::make_shared<pending_call>(pending_call{std::move(group), {}});
+  auto rpc = std::make_shared<pending_call>(pending_call{std::move(group)});
   bool is_later_step = select_transfer_server(self->state, rpc->request);
   auto new_job = make_call_job(self, *rpc);
   set_pace(*new_job, rpc->request, is_later_step);
@@ -219,10 +231,7 @@ void send_call(server_client_ptr self, read_batch::group group) {
       self, policy_of(rpc->request).is_repeatable(rpc->request.method),
       [=](const job_ptr& job) {
         auto& request = rpc->request;
-        if (job->expected == server_client_state::pace::watch)
-          prepare_watch(*job, *rpc, self->state.time->now());
-        set_min_index(request, self->state.floor.index());
-        set_terms(request, terms_for(self->state, *job));
+        prepare_attempt(self->state, *job, *rpc);
         auto receiver = receiver_for(self->state, *job, &server::rpc_server);
         self->state.asked[request.ticket] = {receiver, job};
         ask_first_server<remote_reply>(
@@ -242,8 +251,10 @@ void send_call(server_client_ptr self, read_batch::group group) {
             },
             at::call::value, request);
       },
-      [=](error cause) {
-        deliver_to_clients(self, *rpc, failure_reply(std::move(cause)));
+      [=, &takes_copy = new_job->takes_copy](error cause) {
+        auto reply = failure_reply(std::move(cause));
+        reply.facts.is_outage = takes_copy;
+        deliver_to_clients(self, *rpc, std::move(reply));
       },
       self->state.rate.sender_of(rpc->request), !is_later_step, new_job);
 }
@@ -262,6 +273,10 @@ caf::typed_response_promise<remote_reply> call(server_client_ptr self,
   auto promise = self->make_response_promise<remote_reply>();
   caf::response_promise& client = promise;
   request.policy = &policy_of(request); // at most one lookup
+  if (self->state.store && request.copy != copy_use::if_lookup) {
+    call_through_store(self, std::move(request), client);
+    return promise;
+  }
   if (may_take_long(request) || !can_share_response(request)) {
     send_call(self, {std::move(request), {client}});
     return promise;
@@ -348,7 +363,7 @@ void on_server_list(server_client_ptr self, const server_list& known) {
 
 void tick(server_client_ptr self) {
   self->state.tick_is_due = false;
-  if (self->state.saved) {
+  if (self->state.store) {
     expire_attempts(self);
     run_selector(self);
     rescue_slow_requests(self);
@@ -375,7 +390,9 @@ void begin_job(server_client_ptr self, bool changes_nothing,
                std::function<void(const job_ptr&)> how,
                std::function<void(error)> give_up, client_id client,
                bool is_limited, const job_ptr& one) {
-  if (is_limited && is_over_limit(self->state, client))
+  // The store paces its own requests, which must not use up those of clients.
+  if (is_limited && one->plan.sent_for == request_plan::purpose::client &&
+      is_over_limit(self->state, client))
     return give_up(agent_rate_limited());
   if (one->until == instant{})
     one->until = self->state.time->now() + self->state.leader_wait;
@@ -417,7 +434,7 @@ server_client(server_client_ptr self,
   PRAETOR_ASSERT(state.readers && state.time && state.carrier);
   state.chance = prng(state.seed);
   state.selector = agent::server_selector(state.chance.next());
-  if (state.saved)
+  if (state.store)
     start_outage_checks(self);
   return {
       [=](at::propose, const proposal& given) {

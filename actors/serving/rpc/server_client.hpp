@@ -2,11 +2,10 @@
 
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/raft/leader_client.hpp"
-#include "actors/serving/outage/answer_file.hpp"
 #include "actors/serving/rpc/read_batch.hpp"
-#include "actors/serving/rpc/read_terms.hpp"
 #include "actors/serving/rpc/rpc_rate.hpp"
-#include "actors/transport/state_index.hpp"
+#include "actors/serving/store/answer_file.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "protocol/agent/server_selector.hpp"
 #include "protocol/agent/write_budget.hpp"
 
@@ -29,6 +28,10 @@ inline constexpr span refused_dns_wait = std::chrono::seconds(2);
 /// A request that has a saved answer makes the agent check its servers after
 /// this time, and gets that answer unless one of them has a leader.
 inline constexpr span slow_request_time = std::chrono::milliseconds(300);
+/// An outdated copy answers only once an outage has lasted this long. Resolvers
+/// give up after 5 s.
+inline constexpr span outdated_copy_wait = std::chrono::milliseconds(3500);
+
 /// An agent that starts has this long to find a server, before it assumes an
 /// outage and serves answers that may be days old.
 inline constexpr span first_join_wait = std::chrono::seconds(1);
@@ -57,7 +60,7 @@ struct server_client_parts {
   std::function<std::string()> agent_token = [] { return std::string(); };
   /// Null between datacenters. Servers are not probed there, because ordinary
   /// delays are as long as the limits for that.
-  std::shared_ptr<saved_answers> saved;
+  std::shared_ptr<answer_store> store;
   answer_writer_actor writer; // null without a data directory
 };
 
@@ -102,12 +105,11 @@ struct server_client_state : server_client_parts {
     std::uint64_t ticket = 0; // of a forwarded HTTP request
     std::function<void(const std::shared_ptr<job>&)> send;
     std::function<void(error)> give_up;
-    const saved_request* saved = nullptr; // owned by `send`
-    /// Set if the request accepts a saved answer. Returns false without one.
-    std::function<bool()> replay;
-    instant wait_until{}; // of a blocking query that accepts one
-    /// In a long outage it fails, instead of waiting for a server.
-    bool fails_early = false;
+    request_plan plan;
+    instant wait_until{};       // of a blocking query that has a copy
+    modify_index min_index = 0; // of its latest attempt
+    bool is_stale = false;      // there, because of `plan.may_be_stale`
+    bool takes_copy = false;    // set before `give_up`
   };
   using job_ptr = std::shared_ptr<job>;
   /// A request that a server has not responded to yet.
@@ -122,6 +124,7 @@ struct server_client_state : server_client_parts {
     bool has_unprobed_servers = false;
     std::optional<instant> leaderless_since;
     bool suspends_syncs = false;
+    bool are_servers_behind = false; // all that remain lack the `floor`
     instant join_deadline{};
     instant next_slow_check{};
     /// Blocking queries that wait for the end of the outage, by ticket.
@@ -150,7 +153,11 @@ struct server_client_state : server_client_parts {
   std::vector<leadership_listener_actor> listeners;
   std::deque<job_ptr> held;
   read_batch unsent_reads;
-  read_floor floor;
+  /// The highest log index that this node has read or written.
+  modify_index floor = 0;
+  std::optional<modify_index> ahead; // see `reply_facts`
+  std::uint64_t replies = 0;
+  std::optional<node_id> polled_server;
   /// Who has the request of that ticket.
   std::map<std::uint64_t, std::pair<rpc_server_actor, job_ptr>> asked;
   rpc_rate rate;
@@ -192,8 +199,9 @@ void hold(server_client_ptr self, const server_client_state::job_ptr& one,
 /// Holds a request that its server has declined to execute.
 void hold_refused(server_client_ptr self,
                   const server_client_state::job_ptr& refused, error why);
-/// Decides whether the next attempt of a read is only for a current server.
-read_terms terms_for(server_client_state& state, server_client_state::job& job);
+/// The terms of the next attempt, at the chosen server.
+request_terms terms_for(server_client_state& state,
+                        server_client_state::job& job);
 /// A server has no leader, or has declined to execute the request.
 void on_refusal(server_client_ptr self, const node_id& id, bool is_stale);
 void on_lost_reply(server_client_ptr self,
@@ -204,6 +212,8 @@ std::uint64_t track_attempt(server_client_ptr self,
                             const server_client_state::job_ptr& request);
 /// Returns false if the attempt was abandoned, so its response must be ignored.
 bool settle_attempt(server_client_state& state, std::uint64_t serial);
+/// Asks the server to end the request with this ticket.
+void withdraw(server_client_ptr self, std::uint64_t ticket);
 void drop_attempt(server_client_state& state, std::uint64_t serial);
 std::map<node_id, agent::server_load> server_loads(server_client_state& state);
 /// Carries out the selector's verdicts.
@@ -225,17 +235,21 @@ void on_history_due(server_client_ptr self);
 /// failed or held.
 bool divert(server_client_ptr self, const server_client_state::job_ptr& job);
 void rescue_slow_requests(server_client_ptr self);
+/// Fails the request so that its sender uses the store. Returns false if it has
+/// no copy that may answer.
+bool fail_for_copy(server_client_state& state, server_client_state::job& job);
 
 // -- server_answers.cpp
 
-/// Returns false if the response may be from a cluster that the agent rejects.
-bool accept_state_index(server_client_ptr self, modify_index min_index,
-                        std::optional<modify_index> state_index);
-void remember_reply(server_client_ptr self, const remote_request& request,
-                    const std::optional<saved_request>& saved,
-                    remote_reply& reply, modify_index state_index);
-void remember_packet(server_client_ptr self, const saved_request& saved,
-                     std::string& packet, const answer_origin& origin);
+/// Completes the facts of a response, and passes them on to the store. Returns
+/// false if its client must not get it.
+bool accept_facts(server_client_ptr self, const server_client_state::job& job,
+                  const std::string& token, reply_facts& facts);
+/// Later reads must reflect the log up to this index.
+void raise_floor(server_client_state& state, modify_index index);
+/// For the agent's own requests with a `copy_use`.
+void call_through_store(server_client_ptr self, remote_request request,
+                        const caf::response_promise& client);
 void save_soon(server_client_ptr self);
 void on_save_due(server_client_ptr self);
 void save_answers(server_client_ptr self);

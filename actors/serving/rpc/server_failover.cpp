@@ -17,14 +17,6 @@ constexpr span quick_read_time = std::chrono::seconds(1);
 constexpr int read_moves_max = 2;
 constexpr std::size_t upload_bytes_min = std::size_t{1} << 20;
 
-// A server returns a withdrawn write that still waits for a leader, and lets
-// any other write complete.
-void withdraw(server_client_ptr self, std::uint64_t ticket) {
-  auto receiver = self->state.asked.find(ticket);
-  if (receiver != self->state.asked.end())
-    self->send(receiver->second.first, at::unwatch::value, ticket);
-}
-
 // Removes the attempts that match, whose responses are then ignored.
 std::vector<server_client_state::job_ptr> take_attempts(
     server_client_state& state,
@@ -83,6 +75,14 @@ void fail_lost_writes(server_client_state& state, const node_id& id) {
 }
 
 } // namespace
+
+// A server returns a withdrawn write that still waits for a leader, and lets
+// any other write complete.
+void withdraw(server_client_ptr self, std::uint64_t ticket) {
+  auto receiver = self->state.asked.find(ticket);
+  if (receiver != self->state.asked.end())
+    self->send(receiver->second.first, at::unwatch::value, ticket);
+}
 
 void leave_servers(server_client_ptr self,
                    const agent::selector_output& output) {
@@ -153,8 +153,10 @@ void hold(server_client_ptr self, const server_client_state::job_ptr& one,
           error why) {
   auto& state = self->state;
   check_servers(self);
+  if (one->plan.sent_for >= request_plan::purpose::poll)
+    state.polled_server.reset();
   if (state.time->now() >= one->until) {
-    if (!one->replay || one->saved->index > 0 || !one->replay())
+    if (state.time->now() < one->wait_until || !fail_for_copy(state, *one))
       one->give_up(std::move(why));
     return;
   }
@@ -172,22 +174,42 @@ void hold_refused(server_client_ptr self,
   auto& state = self->state;
   if (refused->requires_current) {
     ++refused->stale_refusals;
+    if (refused->plan.sent_for >= request_plan::purpose::poll)
+      return refused->give_up(std::move(why));
     state.held.push_back(refused);
     return tick_soon(self);
+  }
+  if (const auto& index = refused->plan.subject_index;
+      index && state.selector.level() == agent::service_level::stale_reads) {
+    // The host has seen more of this subject than the server has.
+    if (state.outage.are_servers_behind && refused->min_index <= *index) {
+      refused->until = std::max(refused->until, refused->wait_until);
+      if (state.time->now() >= refused->wait_until &&
+          fail_for_copy(state, *refused))
+        return;
+    }
+    state.outage.are_servers_behind |=
+        refused->refusals + 1 >= state.servers.size();
   }
   if (refused->changes_nothing && ++refused->refusals > state.servers.size())
     refused->retry_at = state.time->now() + refused_read_pause;
   hold(self, refused, std::move(why));
 }
 
-read_terms terms_for(server_client_state& state,
-                     server_client_state::job& job) {
-  job.requires_current = state.saved && job.changes_nothing && !job.is_urgent &&
+request_terms terms_for(server_client_state& state,
+                        server_client_state::job& job) {
+  job.requires_current = state.store && job.changes_nothing && !job.is_urgent &&
                          job.expected != job_pace::transfer &&
                          job.stale_refusals * leader_retry <
                              agent::server_selector::search_patience &&
                          state.selector.expects_current(state.time->now());
-  return {state.chosen().tag, job.requires_current};
+  job.min_index = state.floor;
+  if (state.outage.are_servers_behind && job.plan.subject_index)
+    job.min_index = std::min(job.min_index, *job.plan.subject_index);
+  if (!state.store)
+    return {job.min_index};
+  return {job.min_index, true, state.chosen().tag, job.requires_current,
+          job.plan.held_body};
 }
 
 void on_refusal(server_client_ptr self, const node_id& id, bool is_stale) {
@@ -230,7 +252,7 @@ std::uint64_t track_attempt(server_client_ptr self,
   auto& server = state.chosen();
   server.watch_count += is_watch ? 1 : 0;
   server.body_bytes += is_watch ? 0 : request->body_bytes;
-  if (state.saved && (!is_watch || !state.selector_timer))
+  if (state.store && (!is_watch || !state.selector_timer))
     tick_soon(self);
   return state.attempts_made;
 }

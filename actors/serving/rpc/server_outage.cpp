@@ -3,8 +3,9 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "actors/serving/outage/status_probe.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
+#include "actors/transport/refusal.hpp"
 #include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
@@ -37,7 +38,7 @@ bool accepts_cluster(server_client_state& state,
                            ? "the agent treats the new cluster as an outage"
                            : "the agent serves the data of the new cluster";
   if (verdict == agent::cluster_verdict::replaced) {
-    state.saved->clear();
+    state.store->clear();
     state.outage.history_interval = {};
   }
   auto job = other_cluster_job;
@@ -53,7 +54,7 @@ bool accepts_cluster(server_client_state& state,
                other_cluster_job.advice);
   else if (was_open && !cluster.has_open_change())
     log::info("agent.client: the cluster was restored or confirmed");
-  state.saved->set_history(cluster.known());
+  state.store->set_history(cluster.known());
   return !is_rejected;
 }
 
@@ -77,9 +78,14 @@ void note_status(server_client_ptr self, const node_id& id,
   auto& state = self->state;
   state.selector.on_status(id, status.level, status.is_current,
                            state.time->now());
-  auto& contact = state.readers->raft;
-  if (status.is_current && status.level != service_level::none)
+  if (status.is_current && status.level != service_level::none) {
+    auto& contact = state.readers->raft;
     contact.set_last_contact(std::max(contact.last_contact(), sent_at));
+    state.store->note_contact(
+        sent_at, id == state.polled_server
+                     ? std::optional(sent_at + state.selector.silence_max(id))
+                     : std::nullopt);
+  }
   run_selector(self);
   if (status.level != service_level::none && id == state.selector.chosen())
     resend_held(self);
@@ -95,8 +101,12 @@ void verify_cluster(server_client_ptr self, const node_id& id,
   if (status.history && known.applied != known_index &&
       status.history->applied < known.applied)
     status.history.reset();
+  // A server that is behind and has no leader cannot show its cluster.
+  const bool is_unproven = outage.cluster.needs_proof() &&
+                           status.level == service_level::stale_reads &&
+                           known.applied == known_index;
   if (status.history ? !accepts_cluster(state, *status.history)
-                     : outage.cluster.is_rejecting())
+                     : outage.cluster.is_rejecting() || is_unproven)
     status.level = service_level::none;
   if (auto server = state.servers.find(id); server != state.servers.end())
     server->second.proven_until = status.level == service_level::none
@@ -113,15 +123,21 @@ void probe_status(server_client_ptr self, const node_id& id, bool is_ping) {
       state.servers.at(id).address, rpc_server_name, io::priority::bulk));
   auto probe = make_status_probe(known_index);
   if (!is_ping)
-    set_min_index(probe, state.floor.index());
+    seal(probe, {.min_index = state.floor, .server = state.servers.at(id).tag});
   auto done = [=, sent_at = state.time->now()](server_status status) {
     if (!is_ping)
       verify_cluster(self, id, known_index, status);
     note_status(self, id, status, sent_at);
   };
   request(self, receiver, at::call::value, std::move(probe))
-      .then([=](const remote_reply& reply) { done(read_server_status(reply)); },
-            [=](caf::error&) { done({}); });
+      .then_take(
+          [=](remote_reply& reply) {
+            unseal(reply);
+            if (reply.facts.read_from > 0)
+              self->state.ahead = reply.facts.ahead;
+            done(read_server_status(reply));
+          },
+          [=](caf::error&) { done({}); });
 }
 
 void probe_quorum(server_client_ptr self, const node_id& id) {
@@ -141,7 +157,10 @@ void probe_quorum(server_client_ptr self, const node_id& id) {
 
 void report_outage(server_client_ptr self) {
   auto& outage = self->state.outage;
-  const bool is_down = self->state.selector.level() == service_level::none;
+  const auto level = self->state.selector.level();
+  const bool is_down = level == service_level::none;
+  self->state.store->set_level(level, self->state.time->now());
+  outage.are_servers_behind &= level == service_level::stale_reads;
   if (std::exchange(outage.is_reported, is_down) == is_down ||
       outage.cluster.known().applied == 0)
     return;
@@ -150,7 +169,7 @@ void report_outage(server_client_ptr self) {
     return;
   }
   log::warn("agent.client: no server responds{}",
-            self->state.saved->settings().outage.serve_stale
+            self->state.store->settings().outage.serve_stale
                 ? "; stale reads and DNS get their last answers"
                 : "");
   save_answers(self);
@@ -204,30 +223,48 @@ error outage_error(const server_client_state& state) {
                                       : no_known_server();
 }
 
-// Returns false if there is nothing for the request.
-bool answer_or_park(server_client_ptr self,
-                    const server_client_state::job_ptr& job) {
-  auto& state = self->state;
+bool has_copy(const server_client_state& state,
+              const server_client_state::job& job) {
+  auto refuses = [&](const auto& server) {
+    auto failure = state.carrier->last_failure(server.second.address);
+    return failure && is_refusal_by_own_cluster(*failure);
+  };
+  // A default read takes it only in an outage, and not during an election.
+  return job.plan.copy != request_plan::copy_state::none &&
+         (!job.plan.may_be_stale || state.outage.suspends_syncs ||
+          state.selector.level() == service_level::none) &&
+         std::ranges::none_of(state.servers, refuses);
+}
+
+// A server may be back in a moment, and know better.
+bool has_waited_enough(const server_client_state& state,
+                       const server_client_state::job& job) {
   const auto now = state.time->now();
-  const auto& request = *job->saved;
-  auto index = state.saved->index_of(request, now);
-  if (!index)
-    return false;
-  if (*index > 0 && *index <= request.index && now < job->wait_until) {
-    state.outage.parked.emplace(job->ticket, job);
-    return true;
-  }
-  return (*index == 0 || *index >= request.index) && job->replay();
+  return job.plan.copy == request_plan::copy_state::current ||
+         state.outage.cluster.is_rejecting() ||
+         now - state.outage.leaderless_since.value_or(
+                   state.selector.outage_start()) >=
+             std::min(outdated_copy_wait, state.leader_wait);
 }
 
 } // namespace
 
+bool fail_for_copy(server_client_state& state, server_client_state::job& job) {
+  if (!has_copy(state, job))
+    return false;
+  job.takes_copy = true;
+  job.give_up(state.selector.level() == service_level::none
+                  ? outage_error(state)
+                  : no_leader());
+  return true;
+}
+
 void start_outage_checks(server_client_ptr self) {
   auto& state = self->state;
-  state.outage.cluster = {state.saved->history(),
-                          state.saved->settings().outage.reject_other_cluster};
+  state.outage.cluster = {state.store->history(),
+                          state.store->settings().outage.reject_other_cluster};
   state.outage.join_deadline = state.time->now() + first_join_wait;
-  state.floor.observe(0, state.saved->state_index());
+  state.floor = state.store->state_index();
   save_soon(self);
 }
 
@@ -257,7 +294,7 @@ void run_selector(server_client_ptr self) {
 
 void check_servers(server_client_ptr self, bool is_news) {
   auto& state = self->state;
-  if (!state.saved || (state.selector.suspects_outage() && !is_news))
+  if (!state.store || (state.selector.suspects_outage() && !is_news))
     return;
   state.selector.suspect_outage(state.time->now(), is_news);
   run_selector(self);
@@ -265,7 +302,7 @@ void check_servers(server_client_ptr self, bool is_news) {
 
 void check_new_servers(server_client_ptr self) {
   auto& state = self->state;
-  if (!state.saved)
+  if (!state.store)
     return;
   const auto now = state.time->now();
   state.selector.suspect_outage(now, true);
@@ -295,18 +332,25 @@ bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
   if (!state.selector.has_servers() || is_unproven)
     check_servers(self, state.selector.level() != service_level::none);
   const bool is_down = state.selector.level() == service_level::none;
-  if (is_down && job->replay && answer_or_park(self, job))
+  if (is_down && has_copy(state, *job)) {
+    if (now < job->wait_until)
+      outage.parked.emplace(job->ticket, job);
+    else if (has_waited_enough(state, *job))
+      fail_for_copy(state, *job);
+    else
+      hold(self, job, outage_error(state));
     return true;
+  }
   // Requests wait out a short outage, such as the restart of a single server.
   if (is_down && (outage.cluster.is_rejecting() ||
-                  (job->fails_early &&
+                  job->plan.sent_for != request_plan::purpose::client ||
+                  (job->plan.fails_early &&
                    now >= state.selector.outage_start() + state.leader_wait))) {
     job->give_up(outage_error(state));
     return true;
   }
   const bool awaits_verdict = !state.selector.has_servers() && !is_down &&
-                              job->replay &&
-                              state.saved->index_of(*job->saved, now);
+                              job->plan.copy != request_plan::copy_state::none;
   if (is_unproven || awaits_verdict)
     hold(self, job, outage_error(state));
   return is_unproven || awaits_verdict;
@@ -319,7 +363,8 @@ void rescue_slow_requests(server_client_ptr self) {
   for (const auto& [serial, sent] : state.attempts) {
     if (now - sent.sent_at < slow_request_time)
       break;
-    if (sent.request->replay && sent.request->saved->index == 0)
+    if (const auto& plan = sent.request->plan;
+        plan.copy != request_plan::copy_state::none || plan.may_be_stale)
       slow.push_back(serial);
   }
   if (!slow.empty() && now >= state.outage.next_slow_check) {
@@ -328,10 +373,20 @@ void rescue_slow_requests(server_client_ptr self) {
   }
   if (state.selector.level() == service_level::full)
     return;
-  for (auto serial : slow)
-    if (auto sent = state.attempts.find(serial);
-        sent != state.attempts.end() && sent->second.request->replay())
+  for (auto serial : slow) {
+    const auto sent = state.attempts.find(serial);
+    if (sent == state.attempts.end())
+      continue;
+    const auto job = sent->second.request;
+    if (job->plan.may_be_stale && !job->is_stale &&
+        state.outage.suspends_syncs) {
+      withdraw(self, job->ticket);
       drop_attempt(state, serial);
+      state.held.push_back(job);
+    } else if (has_waited_enough(state, *job) && fail_for_copy(state, *job)) {
+      drop_attempt(state, serial);
+    }
+  }
 }
 
 } // namespace praetor::actors

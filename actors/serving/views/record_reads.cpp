@@ -3,10 +3,13 @@
 #include "actors/serving/cache/encode_read.hpp"
 #include "actors/serving/cache/query_key.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/views/view_protocol.hpp"
+#include "http/options.hpp"
 #include "http/pattern.hpp"
 #include "http/records/render_records.hpp"
 #include "storage/state/discovery/entries.hpp"
 #include "storage/state/read_cost.hpp"
+#include "storage/state/views/instance_sample.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -16,6 +19,27 @@ std::string zone_list_key(http::read_action action,
                           const model::locality& caller) {
   action.query.near = storage::record_key({caller.region, caller.zone});
   return query_key(action);
+}
+
+// Neither a huge service nor each mistyped name is worth a stored list.
+std::optional<http::rendered_ptr>
+read_sample(const http::read_action& action, const storage::state& state,
+            const std::optional<reader_rights>& rights, bool is_quick) {
+  const auto& name = action.query.name;
+  const bool is_huge =
+      state.catalog.has_more_instances(name, storage::whole_service_max);
+  if (!is_huge && state.catalog.has_more_instances(name, 0))
+    return std::nullopt;
+  if (is_huge && is_quick)
+    return nullptr;
+  auto response = std::make_shared<http::rendered>();
+  response->index = storage::index_of(state, action.query);
+  response->content_type = "application/json";
+  response->records = storage::sample_instances(
+      state, name, rights ? rights->who->get() : nullptr, action.sample);
+  if (is_huge)
+    response->headers = {{std::string(view_protocol::sampled_header), "1"}};
+  return response;
 }
 
 } // namespace
@@ -33,6 +57,16 @@ void prefer_records(http::read_action& read) {
     read.cache_key.insert(read.cache_key.find('?') + 1, "records ");
 }
 
+void allow_sample(http::read_action& read, std::string_view number) {
+  auto parsed = http::parse_uint(number);
+  if (!parsed || *parsed > view_protocol::samples_max || !read.takes_records ||
+      read.query.kind != model::query_kind::health_service)
+    return;
+  read.sample = static_cast<std::uint8_t>(*parsed);
+  read.cache_key.insert(read.cache_key.find('?') + 1,
+                        "sample " + std::to_string(*parsed) + ' ');
+}
+
 record_reader::record_reader(const clock& time, std::size_t bytes_max)
     : time_(time), lists_(bytes_max, http::compile_pattern) {}
 
@@ -42,6 +76,9 @@ record_reader::read(const http::read_action& action,
                     const std::optional<reader_rights>& rights,
                     client_id client, bool is_quick) {
   using enum model::query_kind;
+  if (action.sample != 0)
+    if (auto sample = read_sample(action, state, rights, is_quick))
+      return sample;
   const auto kind = action.query.kind;
   const bool by_zone = action.query.by_locality;
   auto caller = by_zone ? caller_of(state, action.query) : model::locality();

@@ -16,6 +16,8 @@ std::size_t record_bytes_limit(std::uint64_t usable_memory);
 
 /// Makes the read respond with records, if its result can be listed.
 void prefer_records(http::read_action& read);
+/// After that, for the value of `view_protocol::sample_header`.
+void allow_sample(http::read_action& read, std::string_view number);
 
 /// A server's lists. Its loops and workers share them.
 class record_reader {

@@ -15,6 +15,9 @@ void describe_token(remote_reply& reply, token_report report) {
   });
   reply.headers.push_back(
       {view_protocol::stamp_header, std::move(report.stamp)});
+  reply.facts.grant.reset();
+  if (report.rights)
+    reply.facts.grant = token_grant{*report.rights, report.lifetime};
   if (report.lifetime)
     reply.headers.push_back(
         {view_protocol::expiry_header, format_duration(*report.lifetime)});
@@ -28,7 +31,7 @@ remote_reply reply_for_others(const remote_reply& reply, bool has_reports) {
   if (is_failure ||
       (has_reports && reply.content_type == view_protocol::patch_type))
     return reply;
-  return {.status = view_protocol::reset_status};
+  return {.status = view_protocol::reset_status, .facts = reply.facts};
 }
 
 } // namespace

@@ -167,7 +167,7 @@ void agent_view::start_fetch(modify_index index, span wait,
     index = 0;
     wait = {};
   }
-  constexpr std::size_t added_headers = 6; // here and in `server_client`
+  constexpr std::size_t added_headers = 7; // here and in `server_client`
   remote_request request;
   request.headers.reserve(query_.request.headers.size() + added_headers);
   request = query_.request;
@@ -177,8 +177,7 @@ void agent_view::start_fetch(modify_index index, span wait,
   if (!wait_text.empty())
     request.target += "&wait=" + http::encode_query(wait_text);
   add_base_headers(snapshot_, request);
-  if (is_cached())
-    request.saved = has_snapshot() ? saved_use::never : saved_use::always;
+  request.plan = plan_fetch(request.ticket, index, wait, now);
   if (is_cached() && index > 0)
     request.headers.push_back({view_protocol::stamp_header, snapshot_.stamp});
   auto has_index = [&](auto& entry) { return entry.second.index == index; };
@@ -187,7 +186,7 @@ void agent_view::start_fetch(modify_index index, span wait,
   fetch_ = {request.ticket, index, now, now + wait};
   for (auto& [ticket, waiting] : clients_)
     waiting.is_covered = true;
-  // Saved answers need the grants of this datacenter for each token, and
+  // The store needs the grants of this datacenter for each token, and
   // servers list their watchers by address.
   std::string merge_key;
   if (is_cached() && index > 0 && records() && !snapshot_.scope.empty() &&
@@ -202,6 +201,8 @@ void agent_view::start_fetch(modify_index index, span wait,
 void agent_view::end_fetch(instant now) {
   if (is_subscribed())
     confirmed_at_ = now - age(now);
+  if (stored_ && fetch_ && fetch_->index > 0)
+    store().end_fetch(*stored_, fetch_->ticket, now);
   fetch_.reset();
   is_renewed_ = false;
   can_subscribe_ = false;
@@ -232,8 +233,17 @@ void agent_view::on_reply(std::uint64_t ticket, const remote_reply& reply,
   end_fetch(now);
   if (has_clients())
     last_used_ = now;
-  auto snapshot = read_view_reply(reply, snapshot_, context_.settings.budget,
-                                  context_.records, now);
+  auto snapshot = store().complete_fetch(stored(), reply, snapshot_,
+                                         context_.settings.budget, now);
+  auto copy = stored_ && reply.facts.is_outage
+                  ? store().fall_back(*stored_, now)
+                  : std::nullopt;
+  if (copy && copy->source && is_cached() && is_view_data(*copy)) {
+    confirmed_at_ = now - copy->source->age;
+    snapshot_ = *std::move(copy); // and the fetch has failed
+  } else if (copy) {
+    snapshot = std::move(copy);
+  }
   snapshot_.misfits += snapshot ? 0 : 1;
   if (!snapshot)
     snapshot_.version.clear(); // the next fetch gets the whole body
@@ -285,9 +295,9 @@ void agent_view::on_shared_reply(const pending_fetch& fetch,
   bool is_for_all = !is_view_data(reply) || reply.index == 0 || is_cut_short;
   auto waited_until = is_timeout ? std::max(now, fetch.ends_at) : now;
   auto response = miss(reply);
-  if (reply.saved_age) {
+  if (reply.source && reply.source->age > span{}) { // the copy, in an outage
     response.cache = http::cache_use::hit;
-    response.age = *reply.saved_age;
+    response.age = reply.source->age;
   }
   respond([&](client& waiting) {
     bool is_due = is_for_all || reply.index > waiting.index ||
@@ -349,12 +359,6 @@ std::optional<view_result> agent_view::fall_back(client& waiting, instant now) {
 void agent_view::on_cached_reply(const pending_fetch& fetch,
                                  view_snapshot reply, instant now) {
   next_fetch_at_ = now;
-  if (reply.saved_age && is_view_data(reply)) {
-    confirmed_at_ = now - *reply.saved_age;
-    snapshot_ = std::move(reply);
-    reply = {.content = std::make_shared<const view_content>(
-                 http::error_reply(500, no_reachable_server({}).text))};
-  }
   if (is_view_data(reply))
     return store_cached(fetch, std::move(reply), now);
   if (is_temporary_failure(reply))
@@ -368,7 +372,7 @@ void agent_view::on_cached_reply(const pending_fetch& fetch,
                  : std::optional(miss(reply));
     });
   } else if (has_other_rights(snapshot_, reply)) {
-    snapshot_.valid_until = instant::min();
+    snapshot_.rights.valid_until = instant::min();
   }
 }
 
@@ -377,8 +381,8 @@ void agent_view::on_cached_reply(const pending_fetch& fetch,
 void agent_view::on_cached_failure(const pending_fetch& fetch,
                                    const view_snapshot& reply, instant now) {
   if (reply.content->response()->status == 429 && !reply.stamp.empty() &&
-      !snapshot_.saved_age && has_other_rights(snapshot_, reply))
-    snapshot_.valid_until = instant::min();
+      !snapshot_.stamp.empty() && has_other_rights(snapshot_, reply))
+    snapshot_.rights.valid_until = instant::min();
   if (fetch.index > 0 && now - fetch.sent_at > view_retry_max)
     failures_ = 0;
   if (failures_ > 0) {
@@ -418,6 +422,7 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
           waiting.deadline = std::min(
               waiting.deadline, waiting.arrived_at + http::trigger_interval);
       }
+  const bool has_new_rights = has_other_rights(snapshot_, reply);
   snapshot_ = std::move(reply);
   can_subscribe_ = query_.mode == view_mode::subscribed && snapshot_.index > 0;
   if (!can_subscribe_ || !context_.settings.last_contact)
@@ -435,12 +440,17 @@ void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
   else if (snapshot_.index == fetch.index) // in case the server does not block
     next_fetch_at_ = fetch.sent_at + std::chrono::seconds(1);
   auto response = miss(snapshot_);
+  // A client may have arrived after its host had seen something newer.
+  const bool is_overtaken = has_clients() && !is_readable(now);
   respond([&](client& waiting) -> std::optional<view_result> {
     if (waiting.limits.must_revalidate && !waiting.is_covered)
       return std::nullopt;
+    if (is_overtaken && waiting.needs_refresh && !waiting.is_covered)
+      return std::nullopt;
     waiting.needs_refresh = false;
-    if (waiting.on_update && records() && can_subscribe_ && waiting.index > 0 &&
-        snapshot_.index > waiting.index && now < waiting.deadline) {
+    if (waiting.on_update && !has_new_rights && records() && can_subscribe_ &&
+        waiting.index > 0 && snapshot_.index > waiting.index &&
+        now < waiting.deadline) {
       waiting.index = snapshot_.index;
       context_.output.updates.emplace_back(waiting.on_update, response);
       return std::nullopt;

@@ -1,14 +1,16 @@
 #pragma once
 
-// One view: the last response to one query with one ACL token, the clients that
-// wait for it, and at most one fetch from the servers. It does no I/O.
+// One view: the clients that wait for one query with one ACL token, and at most
+// one fetch from the servers. Each result goes into the `answer_store`. The
+// view refers to the version that it has fetched last, as the base of the next
+// patch, and the store decides whether that may answer. It does no I/O.
 //
 // A shared view responds to a client only with the reply to a fetch that was
 // sent after the client's request arrived. That fetch is a valid execution of
 // the client's own request, so consistency modes and ACLs keep their meaning. A
 // cached view also responds from its snapshot, and reports the snapshot's age.
 
-#include "actors/serving/views/view_content.hpp"
+#include "actors/serving/store/answer_store.hpp"
 #include "actors/serving/views/view_query.hpp"
 #include "protocol/base/prng.hpp"
 
@@ -34,12 +36,10 @@ inline constexpr span view_silence_max = std::chrono::seconds(3);
 
 struct view_settings {
   std::size_t bytes_max = std::size_t{64} << 20;
-  /// For the records, which views share and `bytes_max` does not include.
-  std::size_t record_bytes_max = std::size_t{256} << 20;
   /// Each cached view occupies a blocking query on a server.
   std::size_t views_max = 4096;
-  span token_ttl = std::chrono::seconds(30);
-  bool denies_when_down = false; // acl.down_policy is "deny"
+  std::shared_ptr<answer_store> store =
+      std::make_shared<answer_store>(store_settings());
   response_budget budget;
   /// When a server was last known to be current. Empty on a server, which does
   /// not probe other datacenters.
@@ -78,13 +78,11 @@ struct view_context {
   view_settings settings;
   prng chance{1};
   view_output output;
-  storage::record_pool records = {};
 };
 
 class agent_view {
 public:
-  agent_view(view_context& context, view_query query, instant now)
-      : context_(context), query_(std::move(query)), last_used_(now) {}
+  agent_view(view_context& context, view_query query, instant now);
 
   /// The response, if the query needs neither a server nor a wait.
   std::optional<view_result> find(const view_query& query, instant now);
@@ -105,6 +103,8 @@ public:
   bool is_obsolete(instant now) const;
   std::size_t bytes() const;
   model::record_set_ptr records() const { return snapshot_.records(); }
+  /// Null if the store does not keep the response, as for lists of tokens.
+  const stored_read* stored() const { return stored_ ? &*stored_ : nullptr; }
 
 private:
   struct client {
@@ -125,6 +125,7 @@ private:
     instant ends_at;
   };
 
+  answer_store& store() const { return *context_.settings.store; }
   bool is_cached() const { return query_.mode != view_mode::shared; }
   bool is_subscribed() const;
   instant idle_deadline() const;
@@ -145,6 +146,8 @@ private:
   void start_fetch(modify_index index, span wait, const std::string& wait_text,
                    instant now);
   void end_fetch(instant now);
+  request_plan plan_fetch(std::uint64_t ticket, modify_index index, span wait,
+                          instant now);
   void advance_shared(instant now);
   void advance_cached(instant now);
   std::optional<view_result> fall_back(client& waiting, instant now);
@@ -159,6 +162,7 @@ private:
 
   view_context& context_;
   view_query query_;
+  std::optional<stored_read> stored_;
   view_snapshot snapshot_;
   std::map<std::uint64_t, client> clients_; // by ticket
   std::optional<pending_fetch> fetch_;

@@ -1,9 +1,34 @@
-// How old the snapshot of a view is, and who may still read it.
+// How old the snapshot of a view is, and what the store allows it.
 
 #include "actors/serving/views/view.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 
 namespace praetor::actors {
+
+agent_view::agent_view(view_context& context, view_query query, instant now)
+    : context_(context), query_(std::move(query)), last_used_(now) {
+  auto request = query_.request;
+  request.copy = is_cached() ? copy_use::accepted : copy_use::if_lookup;
+  if (auto kept =
+          store_request_of(request, store().settings().dns.datacenter)) {
+    kept->is_internal = kept->is_internal || query_.is_for_proxy;
+    stored_ = stored_read{*std::move(kept)};
+  }
+}
+
+request_plan agent_view::plan_fetch(std::uint64_t ticket, modify_index index,
+                                    span wait, instant now) {
+  if (!stored_)
+    return {};
+  stored_->request.index = index;
+  stored_->request.wait = wait;
+  auto plan = store().begin_fetch(*stored_, index > 0 ? ticket : 0, now);
+  plan.fails_early = plan.fails_early || is_cached();
+  // Its clients have their own limits for the age of the snapshot.
+  if (is_cached() && (index > 0 || is_readable(now)))
+    plan.copy = request_plan::copy_state::none;
+  return plan;
+}
 
 bool agent_view::is_subscribed() const {
   return fetch_ && fetch_->index > 0 &&
@@ -25,23 +50,13 @@ span agent_view::age(instant now) const {
 }
 
 span agent_view::poll_interval() const {
-  return std::clamp<span>(context_.settings.token_ttl, std::chrono::seconds(1),
+  return std::clamp<span>(store().settings().token_ttl, std::chrono::seconds(1),
                           std::chrono::seconds(30));
 }
 
-// Whether the token may still see the snapshot.
 bool agent_view::is_readable(instant now) const {
-  if (!snapshot_.content || now >= snapshot_.valid_until)
-    return false;
-  if (age(now) <= context_.settings.token_ttl ||
-      view_protocol::rights_in(snapshot_.stamp) == view_protocol::no_acls)
-    return true;
-  // A server of an earlier release does not say when a token expires.
-  bool may_have_expired =
-      snapshot_.stamp.empty() &&
-      std::ranges::count(query_.request.headers, "X-Consul-Token",
-                         &http::header::name) > 0;
-  return !context_.settings.denies_when_down && !may_have_expired;
+  return snapshot_.content && stored_ &&
+         store().allows(*stored_, snapshot_, age(now), now);
 }
 
 bool agent_view::is_fresh_for(const http::cache_limits& limits,

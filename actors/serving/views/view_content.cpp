@@ -1,7 +1,9 @@
 #include "actors/serving/views/view_content.hpp"
 
+#include "actors/acl/access.hpp"
 #include "actors/serving/cache/unsent_answers.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "http/json/base64.hpp"
 #include "http/options.hpp"
 #include "http/records/catalog/decode_instances.hpp"
@@ -18,13 +20,26 @@ std::string_view body_text(const http::rendered* response) {
   return response && response->body ? *response->body : std::string_view();
 }
 
+bool is_content_header(const http::header& header) {
+  const std::string_view name = header.name;
+  return !name.starts_with("X-Praetor-View-") && name != "X-Cache" &&
+         name != "Age" && name != lifetime_header;
+}
+
+// Most replies repeat the last one, which needs no allocation.
+bool repeats(const remote_reply& reply, const http::rendered& previous) {
+  return reply.status == previous.status && !previous.records &&
+         reply.content_type == previous.content_type &&
+         reply.headers == previous.headers &&
+         (reply.facts.is_unchanged || reply.body == body_text(&previous));
+}
+
 std::shared_ptr<http::rendered> response_head(const remote_reply& reply) {
   auto response = std::make_shared<http::rendered>();
   response->status = reply.status;
   response->content_type = reply.content_type;
   for (auto& header : reply.headers)
-    if (!header.name.starts_with("X-Praetor-View-") &&
-        header.name != "X-Cache" && header.name != "Age")
+    if (is_content_header(header))
       response->headers.push_back(header);
   return response;
 }
@@ -73,15 +88,14 @@ http::rendered_ptr view_response(const remote_reply& reply,
   if (reply.failure.code != errc::ok)
     return http::error_reply(500, reply.failure.text);
   auto body = header_of(reply, view_protocol::delta_header).empty()
-                  ? std::optional(reply.body)
+                  ? std::optional<std::string>(
+                        reply.facts.is_unchanged ? base : reply.body)
                   : apply_delta(base, reply.body);
   if (!body)
     return nullptr;
   http::mark_remote(reply.status, reply.content_type, *body);
   auto response = response_head(reply);
-  if (reply.records)
-    response->records = reply.records;
-  else if (!body->empty() || !reply.content_type.empty())
+  if (!body->empty() || !reply.content_type.empty())
     response->body = std::make_shared<const std::string>(*std::move(body));
   return response;
 }
@@ -90,13 +104,26 @@ http::rendered_ptr view_response(const remote_reply& reply,
 
 view_content::view_content(http::rendered_ptr response,
                            const view_content* previous)
-    : response_(std::move(response)) {
+    : response_(std::move(response)),
+      tag_(response_->records ? response_->records->identity.digest +
+                                    response_->records->identity.query
+                              : body_tag(body_text(response_.get()))) {
   if (!response_->records)
     return;
   instances_ = previous && previous->instances_
                    ? previous->instances_
                    : std::make_shared<instance_array>();
   instances_->count_version();
+}
+
+bool view_content::equals(const view_content& other) const {
+  const auto& left = *response_;
+  const auto& right = *other.response_;
+  return this == &other ||
+         (tag_ == other.tag_ && left.status == right.status &&
+          left.records == right.records && left.headers == right.headers &&
+          left.content_type == right.content_type &&
+          body_text(&left) == body_text(&right));
 }
 
 void view_content::compress() const {
@@ -117,6 +144,12 @@ std::shared_ptr<const dns::service_entries> view_content::entries() const {
 
 // After one misfit the agent lists its records, and after two it starts over.
 void add_base_headers(const view_snapshot& held, remote_request& fetch) {
+  std::erase_if(fetch.headers, [](const http::header& header) {
+    const std::string_view name = header.name;
+    return name == view_protocol::version_header ||
+           name == view_protocol::records_header ||
+           name == view_protocol::inventory_header;
+  });
   const bool has_body = held.content && !held.version.empty();
   fetch.headers.push_back(
       {view_protocol::version_header, has_body ? held.version : "0"});
@@ -137,28 +170,20 @@ std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
                                              const storage::record_pool& pool,
                                              instant now) {
   auto* old = previous.content ? previous.content->response().get() : nullptr;
-  auto response = reply.content_type == view_protocol::patch_type
-                      ? patched_response(reply, previous, pool)
-                      : view_response(reply, body_text(old));
-  if (!response)
-    return std::nullopt;
-  if (reply.save_result)
-    reply.save_result({.status = response->status,
-                       .content_type = response->content_type,
-                       .headers = response->headers,
-                       .body = std::string(body_text(response.get())),
-                       .is_read = reply.is_read,
-                       .source = reply.source,
-                       .records = response->records});
-  view_snapshot snapshot;
-  bool is_unchanged = old && old->status == response->status &&
-                      old->headers == response->headers &&
-                      old->records == response->records &&
-                      body_text(old) == body_text(response.get());
-  snapshot.content = is_unchanged ? previous.content
-                                  : std::make_shared<const view_content>(
-                                        budget ? budget(response) : response,
-                                        previous.content.get());
+  view_snapshot snapshot{.content = previous.content};
+  if (!old || !repeats(reply, *old)) {
+    auto response = reply.content_type == view_protocol::patch_type
+                        ? patched_response(reply, previous, pool)
+                        : view_response(reply, body_text(old));
+    if (!response)
+      return std::nullopt;
+    if (!old || old->status != response->status ||
+        old->headers != response->headers ||
+        old->records != response->records ||
+        body_text(old) != body_text(response.get()))
+      snapshot.content = std::make_shared<const view_content>(
+          budget ? budget(response) : response, previous.content.get());
+  }
   if (reply.is_read) {
     snapshot.source = reply.source;
     snapshot.index = reply.source.index;
@@ -166,19 +191,18 @@ std::optional<view_snapshot> read_view_reply(const remote_reply& reply,
                  http::parse_uint(header_of(reply, "X-Consul-Index"))) {
     snapshot.index = *index;
   }
+  if (reply.headers.empty())
+    return snapshot;
   snapshot.version = header_of(reply, view_protocol::version_header);
   snapshot.stamp = header_of(reply, view_protocol::stamp_header);
   snapshot.scope = header_of(reply, view_protocol::scope_header);
   if (auto expiry =
           parse_duration(header_of(reply, view_protocol::expiry_header)))
-    snapshot.valid_until =
+    snapshot.rights.valid_until =
         now + std::clamp<span>(*expiry, {}, std::chrono::years(1));
-  if (const auto& saved = reply.saved) {
-    snapshot.saved_age = reply.source.age;
-    snapshot.stamp = saved->has_acls ? "saved" : view_protocol::no_acls;
-    if (saved->token_lifetime)
-      snapshot.valid_until = now + *saved->token_lifetime;
-  }
+  snapshot.rights.has_known_expiry = !snapshot.stamp.empty();
+  snapshot.rights.is_open =
+      view_protocol::rights_in(snapshot.stamp) == view_protocol::no_acls;
   return snapshot;
 }
 

@@ -3,6 +3,7 @@
 // What a view stores, and how it is read from a server's reply.
 
 #include "actors/messages/remote.hpp"
+#include "actors/serving/store/grant_table.hpp"
 #include "actors/serving/views/instance_array.hpp"
 #include "http/rendered.hpp"
 #include "storage/state/views/record_patch.hpp"
@@ -19,6 +20,9 @@ public:
                         const view_content* previous = nullptr);
 
   const http::rendered_ptr& response() const { return response_; }
+  /// The `body_tag`, or a hash of the records.
+  std::uint64_t tag() const { return tag_; }
+  bool equals(const view_content& other) const;
   /// Must precede any use of `response()->compressed()`, whose first call is
   /// not thread-safe.
   void compress() const;
@@ -33,6 +37,7 @@ public:
 
 private:
   http::rendered_ptr response_;
+  std::uint64_t tag_;
   std::shared_ptr<instance_array> instances_; // of the records
   mutable std::once_flag compressed_;
   mutable std::once_flag decoded_;
@@ -49,11 +54,10 @@ struct view_snapshot {
   std::string version;    // empty: the server cannot send a delta against it
   std::string stamp;      // empty from a server of an earlier release
   std::string scope;      // empty: the token needs its own subscription
-  instant valid_until = instant::max(); // when the ACL token expires
+  copy_rights rights;
+  modify_index through = 0; // see `stored_copy`
   /// The patches in a row that were for another version of the records.
   int misfits = 0;
-  /// Set if no server has responded, and this is the agent's saved answer.
-  std::optional<span> saved_age;
 
   model::record_set_ptr records() const {
     return content ? content->response()->records : nullptr;

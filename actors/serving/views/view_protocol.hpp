@@ -19,6 +19,12 @@ inline constexpr const char* patch_type = "application/x-praetor-records-1";
 /// Base64, because the last patch was for another version of them.
 inline constexpr const char* inventory_header = "X-Praetor-View-Inventory";
 
+/// In a request for a service: a huge one may be represented by the sample with
+/// this number, from 1 to `samples_max`. The response then has the next header.
+inline constexpr const char* sample_header = "X-Praetor-View-Sample";
+inline constexpr std::string_view sampled_header = "X-Praetor-Sample";
+inline constexpr unsigned samples_max = 32;
+
 /// In a request: the version of the body that the agent has, or "0". In a
 /// response: the version of its body, if the server has retained it.
 inline constexpr const char* version_header = http::view_version_header;

@@ -40,7 +40,10 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
     if (auto held = patch_base_of(request, read->options.index > 0)) {
       added.records = *std::move(held);
       prefer_records(*read);
-      if (read->takes_records)
+      if (const auto* sample =
+              request.find_header(view_protocol::sample_header))
+        allow_sample(*read, *sample);
+      else if (read->takes_records)
         added.scope = shareable_scope(with_, read->query, token);
     }
   return stamp ? subscribe(call.number, added, request, read) : nullptr;

@@ -154,6 +154,7 @@ std::optional<view_query> view_query_of(const http::request& request,
     return std::nullopt;
   view_query query;
   query.mode = *mode;
+  query.is_for_proxy = is_from_proxy;
   query.limits = options->limits;
   if (options->max_stale > span{} && !is_from_proxy)
     for (auto* limit : {&query.limits.max_age, &query.limits.stale_if_error})

@@ -40,13 +40,16 @@ void view_table::on_reply(const std::string& key, std::uint64_t ticket,
     return;
   auto& view = entry->second.view;
   const auto earlier_updates = context_.output.updates.size();
+  set_held(entry->second, true, now);
   view.on_reply(ticket, reply, now);
   if (context_.output.updates.size() > earlier_updates)
     mark_used(entry->first);
   // One huge response must not displace all others.
   if (auto records = view.records();
       view.bytes() > context_.settings.bytes_max / 2 ||
-      (records && records->weight > context_.settings.record_bytes_max / 4 * 3))
+      (records &&
+       records->weight >
+           context_.settings.store->settings().record_bytes_max / 4 * 3))
     view.evict();
   account(entry, now);
   enforce_limits(now);
@@ -65,6 +68,16 @@ void view_table::mark_used(const std::string& key) {
   anonymous_.find(&key);
 }
 
+void view_table::set_held(slot& entry, bool is_held, instant now) const {
+  const auto* read = entry.view.stored();
+  if (read == nullptr || std::exchange(entry.holds_copy, is_held) == is_held)
+    return;
+  if (is_held)
+    context_.settings.store->hold(*read);
+  else
+    context_.settings.store->release(*read, now);
+}
+
 // Updates the indexes after a change of the view, or drops the view.
 void view_table::account(slot_map::iterator entry, instant now) {
   auto& key = entry->first;
@@ -75,13 +88,16 @@ void view_table::account(slot_map::iterator entry, instant now) {
   changed.bytes = is_stored ? changed.view.bytes() : 0;
   bytes_ += changed.bytes;
   auto records = is_stored ? changed.view.records() : nullptr;
-  context_.records.replace(std::exchange(changed.records, records), records);
+  context_.settings.store->replace_records(
+      std::exchange(changed.records, records), records);
+  set_held(changed, is_stored, now);
   // A view is charged for the largest of its parts of the three limits.
   const auto& limits = context_.settings;
-  auto cost_min = std::max(limits.bytes_max / limits.views_max,
-                           records ? records->weight * limits.bytes_max /
-                                         limits.record_bytes_max
-                                   : 0);
+  auto cost_min =
+      std::max(limits.bytes_max / limits.views_max,
+               records ? records->weight * limits.bytes_max /
+                             limits.store->settings().record_bytes_max
+                       : 0);
   if (is_stored)
     stored_.put(&key, changed.client, std::max(changed.bytes, cost_min));
   else
@@ -108,9 +124,11 @@ void view_table::enforce_limits(instant now) {
   };
   while (anonymous_.largest_share() > anonymous_views_per_path_max)
     evict(anonymous_.victim());
-  while (bytes_ > context_.settings.bytes_max ||
-         context_.records.weight() > context_.settings.record_bytes_max ||
-         stored_.size() > context_.settings.views_max)
+  while (stored_.size() > 0 &&
+         (bytes_ > context_.settings.bytes_max ||
+          context_.settings.store->record_bytes() >
+              context_.settings.store->settings().record_bytes_max ||
+          stored_.size() > context_.settings.views_max))
     evict(stored_.victim());
 }
 

@@ -38,7 +38,9 @@ public:
     return deadlines_.empty() ? instant::max() : deadlines_.begin()->first;
   }
   std::size_t size() const { return views_.size(); }
-  std::size_t bytes() const { return bytes_ + context_.records.weight(); }
+  std::size_t bytes() const {
+    return bytes_ + context_.settings.store->record_bytes();
+  }
 
 private:
   struct slot {
@@ -48,10 +50,12 @@ private:
     client_id client{}; // that has created the view
     std::optional<client_id> anonymous_path = {};
     model::record_set_ptr records = {}; // as the pool counts them
+    bool holds_copy = false;
   };
   using slot_map = std::unordered_map<std::string, slot>;
 
   void mark_used(const std::string& key);
+  void set_held(slot& entry, bool is_held, instant now) const;
   void account(slot_map::iterator entry, instant now);
   void enforce_limits(instant now);
 

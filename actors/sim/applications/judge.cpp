@@ -25,8 +25,6 @@ judge::host_memory& judge::memory_of(std::size_t host) {
 
 sent_lookup judge::begin(const lookup& query) {
   auto& memory = memory_of(query.host);
-  if (query.kind == endpoint::dns)
-    ++dns_unanswered_[query.describe()];
   span lag{};
   for (std::size_t server = 0; server < site_.cluster.size(); ++server)
     if (auto state = site_.cluster.at(server).newest())
@@ -57,19 +55,17 @@ std::optional<revision_pair> judge::explain(const lookup& query,
 instant judge::admitted_time(const sent_lookup& request,
                              const answer& received) const {
   const auto& mode = request.query.mode;
-  const bool is_stale = mode == "stale" || mode == "cached";
+  const auto& query = request.query;
+  const bool has_fallen_back =
+      mode.empty() && received.is_marked_stale && query.kind != endpoint::key &&
+      site_.cluster.agent_at(query.host).config().outage.serve_default_reads;
+  const bool is_stale = mode == "stale" || mode == "cached" || has_fallen_back;
   // Neither a DNS response nor a denial states its age.
   if (request.query.kind == endpoint::dns ||
       (is_stale && received.content.is_forbidden))
     return {};
   return is_stale ? request.sent - received.age - unreported_age_max
                   : request.sent;
-}
-
-bool judge::is_from_view(const lookup& query) const {
-  return query.kind == endpoint::dns
-             ? site_.cluster.agent_at(query.host).config().dns.use_cache == true
-             : query.mode == "cached";
 }
 
 void judge::check(const sent_lookup& request, answer& received) {
@@ -79,18 +75,6 @@ void judge::check(const sent_lookup& request, answer& received) {
   auto time = admitted_time(request, received);
   const revision_pair admitted{past.data.at(time), past.rights.at(time)};
   received.rights = admitted.rights;
-  if (query.kind == endpoint::dns) {
-    auto& earlier = dns_answers_[query.describe()];
-    received.is_saved = std::ranges::any_of(earlier, [&](const auto& content) {
-      return agrees(query, received.content, content);
-    });
-    if (!received.is_saved)
-      earlier.push_back(received.content);
-    // A query that has timed out may have saved its late answer.
-    const auto elapsed = site_.now() - request.sent;
-    received.is_saved |= --dns_unanswered_[query.describe()] > 0 &&
-                         (elapsed < 100us || elapsed > 25ms);
-  }
   auto& memory = memory_of(query.host);
   const bool is_same_era = memory.era == request.era;
   if (is_same_era && query.kind != endpoint::dns)
@@ -111,7 +95,6 @@ void judge::check(const sent_lookup& request, answer& received) {
     memory.data[query.name] = std::max(memory.data[query.name], shown->data);
 }
 
-// The known failures of views and saved answers are between different queries.
 void judge::check_query_order(const sent_lookup& request,
                               const answer& received) {
   const auto& query = request.query;
@@ -137,26 +120,18 @@ void judge::blame(const sent_lookup& request, const answer& received,
   auto holds_from = [&](revision_pair oldest) {
     return explain(query, received.content, oldest).has_value();
   };
-  const bool is_view = is_from_view(query);
-  const bool is_saved_dns = query.kind == endpoint::dns && received.is_saved;
   finding wrong{{}, detail};
   if (!holds_from({})) {
     wrong.rule = "an answer was never true";
-    if (is_saved_dns) // a sample of three, repeated as the whole service
-      wrong.cause = "outdated_answer";
     site_.note("no invention", wrong);
   } else if (!holds_from(admitted)) {
     wrong.rule = "an answer is older than its headers admit";
     site_.note("no invention", wrong);
   } else if (!holds_from(later_of(admitted, {.rights = request.seen.rights}))) {
     wrong.rule = "an agent serves rights that it has seen change";
-    if (is_view)
-      wrong.cause = "outdated_view";
     site_.note("permissions", wrong);
   } else {
     wrong.rule = "an answer is older than an earlier one of its host";
-    if (is_view || received.is_saved)
-      wrong.cause = is_view ? "outdated_view" : "outdated_answer";
     site_.note("no way back", wrong);
   }
 }
@@ -170,17 +145,11 @@ bool judge::is_news(const lookup& query, const answer& previous,
       site_.past.was_written_at(received.index, query.kind))
     return true;
   if (received.content != previous.content)
-    site_.note(
-        "no invention",
-        {"another body has the same index",
-         fmt::format("{} gave {} and then {} with index {}", query.describe(),
-                     previous.content.describe(), received.content.describe(),
-                     received.index),
-         query.kind != endpoint::key &&
-                 site_.past.have_rights_changed(
-                     query.token, std::min(previous.rights, received.rights))
-             ? "acl_keeps_index"
-             : ""});
+    site_.note("no invention",
+               {"another body has the same index",
+                fmt::format("{} gave {} and then {} with index {}",
+                            query.describe(), previous.content.describe(),
+                            received.content.describe(), received.index)});
   return false;
 }
 

@@ -27,8 +27,8 @@ struct sent_lookup {
 struct answer {
   picture content;
   modify_index index = 0;
-  span age{}; // that its headers admit
-  bool is_saved = false;
+  span age{};                   // that its headers admit
+  bool is_marked_stale = false; // by X-Consul-Effective-Consistency
   // -- set by the judge
   std::size_t rights = 0; // the oldest revision that explains it
 };
@@ -60,16 +60,12 @@ private:
                                        revision_pair oldest) const;
   instant admitted_time(const sent_lookup& request,
                         const answer& received) const;
-  bool is_from_view(const lookup& query) const;
   void check_query_order(const sent_lookup& request, const answer& received);
   void blame(const sent_lookup& request, const answer& received,
              revision_pair admitted);
 
   site& site_;
   std::map<std::size_t, host_memory> hosts_;
-  /// DNS does not mark a saved answer, but it repeats an earlier one.
-  std::map<std::string, std::vector<picture>> dns_answers_;
-  std::map<std::string, int> dns_unanswered_;
 };
 
 } // namespace praetor::actors::sim::apps

@@ -41,7 +41,9 @@ std::optional<answer> answer_in(endpoint kind, const http_response& response) {
   received.index = response.number("x-consul-index");
   received.age = std::max<span>(1s * response.number("age"),
                                 1ms * response.number("x-consul-lastcontact"));
-  received.is_saved = response.headers.contains("age");
+  const auto mode = response.headers.find("x-consul-effective-consistency");
+  received.is_marked_stale =
+      mode != response.headers.end() && mode->second == "stale";
   return received;
 }
 
@@ -192,13 +194,6 @@ void readers::count(span time) {
   }
 }
 
-bool readers::has_missed_acl_change(const reader& caller) const {
-  return caller.kind != style::poller && caller.query.kind != endpoint::key &&
-         caller.believed &&
-         site_.past.have_rights_changed(caller.query.token,
-                                        caller.believed->rights);
-}
-
 std::vector<finding> readers::compare() const {
   std::vector<finding> findings;
   const auto& past = site_.past;
@@ -216,18 +211,9 @@ std::vector<finding> readers::compare() const {
           {"a caller has a wrong picture",
            fmt::format("{} has {} from index {}; true: {}", query.describe(),
                        caller.believed->content.describe(),
-                       caller.believed->index, right.describe()),
-           has_missed_acl_change(caller) ? "acl_keeps_index" : ""});
+                       caller.believed->index, right.describe())});
   }
   return findings;
-}
-
-void readers::restart_after_acl_changes() {
-  for (auto& caller : readers_)
-    if (has_missed_acl_change(caller)) {
-      caller.believed.reset();
-      ask(caller);
-    }
 }
 
 } // namespace praetor::actors::sim::apps

@@ -9,11 +9,8 @@ namespace praetor::actors::sim {
 std::span<const known_failure> known_failures() {
   static constexpr known_failure failures[] = {
       {"reordered_sync", "an abandoned registration undoes a later result"},
-      {"outdated_answer", "a saved answer is older than another of its host"},
-      {"outdated_view", "a view lacks a change that its host has seen"},
       {"outage_echo", "a failure caused by an outage is published after it"},
       {"bad_definition", "one bad definition affects a host's other files"},
-      {"acl_keeps_index", "new permissions change a body, but not its index"},
   };
   return failures;
 }

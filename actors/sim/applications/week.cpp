@@ -20,10 +20,9 @@ constexpr span convergence_time_max = 3min;
 constexpr span decay_time_max = 7min;
 
 // A known failure of the catalog counts once it has outlasted an anti-entropy
-// run, on which a watcher's does not depend.
+// run.
 bool is_lasting(const finding& wrong, span elapsed) {
-  return !wrong.cause.empty() &&
-         elapsed > (wrong.cause == "acl_keeps_index" ? 15s : 70s);
+  return !wrong.cause.empty() && elapsed > 70s;
 }
 
 template <class Item>
@@ -46,7 +45,6 @@ struct week::parts {
   void sample();
   std::vector<apps::finding> compare() const;
   void converge(span stable_time);
-  void repair(std::string_view cause);
 };
 
 void week::parts::on_entry() {
@@ -110,7 +108,7 @@ void week::parts::converge(span stable_time) {
       } else if (is_lasting(wrong, elapsed) && admin.is_idle() &&
                  repaired.insert(wrong.cause).second) {
         where.note("convergence", wrong);
-        repair(wrong.cause);
+        services.repair();
         extension = repaired_after = elapsed;
       } else if (elapsed > limit + extension) {
         wrong.cause = {};
@@ -118,13 +116,6 @@ void week::parts::converge(span stable_time) {
       }
     }
   }
-}
-
-void week::parts::repair(std::string_view cause) {
-  if (cause == "acl_keeps_index")
-    callers.restart_after_acl_changes();
-  else
-    services.repair();
 }
 
 void week::configure(world_options& options) {
@@ -144,7 +135,9 @@ void week::configure(world_options& options) {
     config.limits.storage_quota_bytes = quota_bytes;
     // Damage to a disk is bounded by a minority of all servers.
     config.autopilot.cleanup_dead_servers = false;
-    config.dns.use_cache = rng.below(4) == 0;
+    if (const auto choice = rng.below(8); choice < 3)
+      config.dns.use_cache = choice > 0;
+    config.outage.serve_default_reads = rng.below(2) == 0;
     config.outage.save_key_values = rng.below(2) == 0;
     config.outage.reject_other_cluster = rng.below(4) == 0;
   };

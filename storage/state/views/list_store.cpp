@@ -139,6 +139,17 @@ list_result list_store::read(const state& from, const list_request& request,
   return {.list = selection.list, .hides_records = selection.hidden > 0};
 }
 
+model::record_set_ptr
+list_store::select_from(const record_list& source,
+                        const list_request& request) const {
+  stored_list whole;
+  static_cast<record_list&>(whole) = source;
+  entry selection{std::make_shared<const stored_list>()};
+  return select(selection, whole, request) == list_outcome::current
+             ? selection.list
+             : nullptr;
+}
+
 list_result list_store::read_source(const state& from,
                                     const list_request& request, instant now) {
   auto query = source_query(request.query);

@@ -42,6 +42,9 @@ public:
       : bytes_max_(bytes_max), compile_(compile) {}
 
   list_result read(const state& from, const list_request& request, instant now);
+  /// Selects from a source that the caller has. Null if the filter is invalid.
+  model::record_set_ptr select_from(const record_list& source,
+                                    const list_request& request) const;
   /// Drops idle lists.
   void expire(instant now);
   std::size_t bytes() const;

@@ -120,29 +120,4 @@ TEST_CASE("weighted draws return each instance once") {
   }
 }
 
-TEST_CASE_FIXTURE(database, "an address moves to the front of a reply") {
-  for (int host : {1, 2, 3})
-    add_host(host, 1);
-  auto packet = response("db.service");
-  auto order = addresses_in(packet);
-  for (std::size_t size = 0; size < packet.size(); ++size) {
-    auto partial = packet.substr(0, size);
-    move_to_front(partial, order[2]);
-    CHECK(packet.starts_with(partial));
-  }
-  move_to_front(packet, order[2]);
-  CHECK(addresses_in(packet) == std::vector{order[2], order[1], order[0]});
-}
-
-TEST_CASE("options travel in the TTL table without changing a TTL") {
-  settings sent{.service_ttl = {{"*", std::chrono::seconds(5)}},
-                .weighted_order = true};
-  pack_options(sent);
-  settings received{.service_ttl = sent.service_ttl};
-  unpack_options(received);
-  CHECK(received.weighted_order);
-  CHECK_FALSE(received.multiple_tags);
-  CHECK(ttl_of_service(received, "weighted order") == 5);
-}
-
 } // namespace options_test

@@ -23,7 +23,13 @@ TEST_CASE("a replay equals the server's response to the new query") {
       auto second = first;
       dns::set_id(second, 77);
       second[dns::header_size + 1] ^= 0x20; // another letter case
-      CHECK(dns::question_key(first) == dns::question_key(second));
+      auto key_of = [](std::string_view packet) {
+        dns::query_message query;
+        REQUIRE(decode_query(packet, query) == dns::decoded::query);
+        return dns::question_key(query);
+      };
+      CHECK(key_of(first) == key_of(second));
+      CHECK(key_of(dns::query_for_key(key_of(first))) == key_of(first));
       auto response = dns::answer(first, udp, {}, catalog, chance).bytes;
       CHECK(dns::replay(second, tcp, {}, response, chance) ==
             dns::answer(second, tcp, {}, catalog, chance).bytes);

@@ -1,6 +1,6 @@
 #include "actors/raft/leader_client.hpp"
 
-#include "actors/transport/state_index.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
@@ -435,8 +435,9 @@ TEST_CASE_FIXTURE(gateway_fixture, "a follower that has relayed the leader's "
       world.stand_in<rpc_server_actor>([](caf::event_based_actor*) {
         return caf::message_handler{[](at::call, const remote_request& query) {
           remote_reply response;
-          if (min_index_of(query))
-            set_state_index(response, 7);
+          if (terms_of(query).min_index)
+            response.facts.state_index = 7;
+          seal(response);
           return response;
         }};
       }));

@@ -117,6 +117,7 @@ struct table_fixture {
   }
   void ask(modify_index index = 0) {
     query.index = index;
+    query.request.target = "/v1/discovery-chain/" + query.key + "?";
     ++query.request.ticket;
     table.add_client(query, now);
     collect();

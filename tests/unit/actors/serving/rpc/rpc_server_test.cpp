@@ -347,7 +347,7 @@ struct rewound_fixture : client_fixture {
       auto read = call("GET", "/v1/kv/a?raw&stale");
       world.pass(2s);
       REQUIRE(read->value);
-      CHECK_FALSE(take_state_index(*read->value));
+      CHECK(header_of(*read->value, "X-Praetor-State-Index").empty());
       return read->value->status == 200;
     }
     remote_question question;
@@ -411,7 +411,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   question.packet = dns::make_query("web.service.consul", 1);
   auto reply = world.ask<remote_packet>(there, at::resolve::value, question);
   REQUIRE(reply->value);
-  CHECK_FALSE(take_state_index(*reply->value));
+  CHECK(header_of(*reply->value, "X-Praetor-State-Index").empty());
 }
 
 TEST_CASE_FIXTURE(client_fixture, "a client sees of the catalogue its own "

@@ -1,8 +1,8 @@
 // A client agent leaves a server that does not respond, if another one does.
 
 #include "actors/raft/leader_requests.hpp"
-#include "actors/serving/outage/status_probe.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
 
 #include "tests/support/actor_world.hpp"
 
@@ -39,7 +39,7 @@ struct fake_server {
           ++requests;
           last_target = request.target;
           held = promise;
-          if (!is_current && requires_current(request, tag))
+          if (!is_current && terms_of(request, tag).requires_current)
             held.deliver(reply(no_leader()));
           else if (responds)
             held.deliver(reply({errc::ok, {}}));
@@ -112,7 +112,7 @@ struct failover_fixture {
     parts->readers = std::make_shared<shared_state>();
     parts->time = &world.time;
     parts->carrier = &servers;
-    parts->saved = std::make_shared<saved_answers>(saved_answer_settings());
+    parts->store = std::make_shared<answer_store>(store_settings());
     gateway = world.spawn(server_client, std::move(parts));
     world.tell(gateway, at::update::value, known);
     call("PUT");
@@ -275,17 +275,6 @@ TEST_CASE_FIXTURE(failover_fixture, "a renewal bypasses large writes") {
   CHECK(servers.uses_control_lane);
 }
 
-TEST_CASE("the terms of a DNS query hold only at the server that they name") {
-  remote_question question;
-  set_terms(question, {tag_of_server("a", "dc1"), true});
-  auto relayed = question.rules;
-  CHECK_FALSE(take_terms(relayed, tag_of_server("a", "dc2")));
-  CHECK(take_terms(question.rules, tag_of_server("a", "dc1"))
-            .value_or(read_terms{})
-            .requires_current);
-  CHECK(question.rules.service_ttl.empty());
-}
-
 TEST_CASE_FIXTURE(failover_fixture, "only identical reads share an RPC") {
   current->responds = true;
   remote_request first{1, "web1", "GET", "/v1/kv/a", {}, {}};
@@ -351,7 +340,7 @@ TEST_CASE("an agent that joins contacts only one of the servers") {
   parts->readers = std::make_shared<shared_state>();
   parts->time = &world.time;
   parts->carrier = &servers;
-  parts->saved = std::make_shared<saved_answers>(saved_answer_settings());
+  parts->store = std::make_shared<answer_store>(store_settings());
   auto agent = world.spawn(server_client, std::move(parts));
   server_list known;
   for (const auto* name : {"a", "b", "c", "d", "e"}) {

@@ -4,7 +4,7 @@
 // restart.
 
 #include "actors/messages/atoms.hpp"
-#include "actors/serving/outage/saved_answers.hpp"
+#include "actors/serving/store/answer_store.hpp"
 #include "storage/disk/disk.hpp"
 
 #include <caf/typed_actor.hpp>
@@ -27,7 +27,7 @@ span time_between(const host_time& earlier, const host_time& later);
 /// Any thread may use it.
 class answer_file {
 public:
-  answer_file(std::shared_ptr<saved_answers> answers,
+  answer_file(std::shared_ptr<answer_store> answers,
               std::shared_ptr<storage::disk> disk, std::string directory,
               std::function<host_time()> read_time);
 
@@ -40,7 +40,7 @@ public:
 private:
   status decode(std::string_view bytes);
 
-  std::shared_ptr<saved_answers> answers_;
+  std::shared_ptr<answer_store> answers_;
   std::shared_ptr<storage::disk> disk_;
   std::string directory_;
   std::function<host_time()> read_time_;

@@ -1,4 +1,4 @@
-#include "actors/serving/outage/status_probe.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
 
 #include "http/options.hpp"
 #include "protocol/base/strings.hpp"

@@ -1,4 +1,4 @@
-#include "actors/serving/outage/answer_file.hpp"
+#include "actors/serving/store/answer_file.hpp"
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/common_jobs.hpp"
@@ -11,7 +11,8 @@
 namespace praetor::actors {
 namespace {
 
-constexpr std::uint32_t answer_file_magic = 0x31414c50; // "PLA1"
+constexpr std::uint32_t first_answer_file_magic = 0x31414c50; // "PLA1"
+constexpr std::uint32_t answer_file_magic = 0x32414c50;       // "PLA2"
 constexpr std::size_t answer_file_bytes_max = std::size_t{256} << 20;
 
 } // namespace
@@ -27,7 +28,7 @@ span time_between(const host_time& earlier, const host_time& later) {
                   std::chrono::duration_cast<span>(std::chrono::years(5)));
 }
 
-answer_file::answer_file(std::shared_ptr<saved_answers> answers,
+answer_file::answer_file(std::shared_ptr<answer_store> answers,
                          std::shared_ptr<storage::disk> disk,
                          std::string directory,
                          std::function<host_time()> read_time)
@@ -35,19 +36,24 @@ answer_file::answer_file(std::shared_ptr<saved_answers> answers,
       directory_(std::move(directory)), read_time_(std::move(read_time)) {}
 
 status answer_file::decode(std::string_view bytes) {
-  auto content = storage::unframe(answer_file_magic, bytes);
+  const int format =
+      byte_reader(bytes).u32() == first_answer_file_magic ? 1 : 2;
+  auto content = storage::unframe(
+      format == 1 ? first_answer_file_magic : answer_file_magic, bytes);
   if (!content)
     return content.failure();
   byte_reader input(*content);
   const auto& settings = answers_->settings();
-  if (input.view() != settings.node_id || input.view() != settings.datacenter)
+  if (input.view() != settings.node_id ||
+      input.view() != settings.dns.datacenter)
     return fail(errc::conflict, "it belongs to another node or datacenter");
   const host_time saved_at{.boot_id = input.bytes(),
                            .since_boot = std::max(span(input.svarint()), {}),
                            .since_epoch = std::max(span(input.svarint()), {})};
   const auto now = read_time_();
   return answers_->decode(content->substr(content->size() - input.left()),
-                          now.steady - time_between(saved_at, now));
+                          format, now.steady - time_between(saved_at, now),
+                          now.steady);
 }
 
 bool answer_file::load() {
@@ -71,7 +77,7 @@ result<std::size_t> answer_file::save() {
   std::string bytes;
   byte_writer output(bytes);
   output.bytes(answers_->settings().node_id);
-  output.bytes(answers_->settings().datacenter);
+  output.bytes(answers_->settings().dns.datacenter);
   output.bytes(now.boot_id);
   output.svarint(now.since_boot.count());
   output.svarint(now.since_epoch.count());

@@ -1,0 +1,75 @@
+#pragma once
+
+// What nodes add to a forwarded request and to its response. Only
+// transport/envelope_codec.cpp knows how these fields are transmitted.
+
+#include "protocol/base/ids.hpp"
+#include "protocol/base/time.hpp"
+
+#include <optional>
+#include <string>
+
+namespace praetor::actors {
+
+/// Identifies a version of a token's permissions.
+struct token_grant {
+  static constexpr std::uint64_t revoked = 0;
+  static constexpr std::uint64_t no_acls = 1;
+
+  std::uint64_t rights = revoked;
+  std::optional<span> lifetime = {}; // of a token that expires
+};
+
+enum class server_tag : std::uint32_t {};
+
+struct request_terms {
+  /// The highest log index that the sender's responses have come from.
+  std::optional<modify_index> min_index = {};
+  bool wants_grant = false;
+  /// Servers of earlier releases pass unknown parts of a request on to the
+  /// leader or to another datacenter. So the remaining terms name their server,
+  /// and any other ignores them.
+  std::optional<server_tag> server = {};
+  bool requires_current = false;
+  std::uint64_t held_body = 0; // the `body_tag` of the sender's copy
+  std::string service = {};    // that a DNS query is about
+};
+
+/// All indexes are those of the Raft log.
+struct reply_facts {
+  /// The state of a read was not newer than this.
+  std::optional<modify_index> state_index = {};
+  std::optional<token_grant> grant = {};
+  /// Nor was it older than this. 0 from a server of an earlier release.
+  modify_index read_from = 0;
+  /// The last change of the result, or the index of a write. 0: unknown.
+  modify_index changed_at = 0;
+  modify_index ahead = 0;    // by which the indexes that clients see are higher
+  bool is_unchanged = false; // the body is omitted, because the sender has it
+
+  // -- set by a client agent
+  modify_index min_index = 0; // of the request
+  std::uint64_t serial = 0;   // the order of arrival
+  bool is_outage = false;     // the request has failed, and a copy may answer
+};
+
+/// How a client agent treats a request. It is not transmitted.
+struct request_plan {
+  enum class copy_state : std::uint8_t { none, outdated, current };
+  enum class purpose : std::uint8_t { client, refresh, poll, waiting_poll };
+
+  purpose sent_for = purpose::client;
+  /// What the store can offer in an outage.
+  copy_state copy = copy_state::none;
+  /// How long a blocking query waits before it takes the copy.
+  span wait{};
+  bool fails_early = false;  // in a long outage, instead of waiting
+  bool may_be_stale = false; // a default read, while there is no leader
+  /// Without a leader, a server may respond if it has reached this index.
+  std::optional<modify_index> subject_index = {};
+  std::uint64_t held_body = 0;
+
+  friend bool operator==(const request_plan&, const request_plan&) = default;
+};
+
+} // namespace praetor::actors

@@ -1,0 +1,265 @@
+#pragma once
+
+// An agent's one copy of what its host reads. It does no I/O, and any thread
+// may use it. It keeps these invariants:
+//
+// - A copy answers in place of a server only if a notice would have announced
+//   each change of it or its token, up to the newest index that any client of
+//   this host has seen or written.
+// - No copy answers, even in an outage, once a client has seen a later change
+//   of its topic.
+// - A copy that was not current when contact ended denies nothing.
+
+#include "actors/config/outage_settings.hpp"
+#include "actors/serving/store/copy_table.hpp"
+#include "protocol/agent/cluster_history.hpp"
+#include "protocol/agent/server_selector.hpp"
+#include "protocol/notices/follower.hpp"
+
+#include <mutex>
+
+namespace praetor::actors {
+
+/// A copy is in steady use after so many reads without a longer pause.
+inline constexpr std::uint8_t steady_reads_min = 6;
+inline constexpr span steady_pause_max = std::chrono::seconds(30);
+
+struct store_settings {
+  outage_settings outage = {};
+  std::string node_id = {};
+  /// Also has the names of the node and its datacenter.
+  dns::settings dns = {};
+  /// With ACLs, the age beyond which `acl.down_policy` applies.
+  span token_ttl = std::chrono::seconds(30);
+  bool denies_when_down = false;
+  /// For blocking queries, when no server can apply its own settings.
+  span wait_default = std::chrono::minutes(5);
+  span wait_max = std::chrono::minutes(10);
+  /// For the copies that no view holds.
+  std::size_t bytes_max = std::size_t{16} << 20;
+  /// For all decoded records.
+  std::size_t record_bytes_max = std::size_t{256} << 20;
+  std::uint64_t seed = 1;
+};
+
+/// A read from its start until its reply.
+struct stored_read {
+  store_request request;
+  token_handle token = {};
+  std::uint64_t generation = 0; // of the token, when it was sent
+  instant sent_at{};
+  view_snapshot base = {}; // the copy that the reply may refer to
+  bool is_refresh = false; // no client waits for it
+};
+
+/// What the store needs from the servers; see `store_keeper`.
+struct store_work {
+  std::optional<notices::poll> poll;
+  std::vector<std::pair<stored_read, remote_request>> reads;
+  std::vector<std::pair<stored_read, remote_question>> queries;
+  instant next = instant::max();
+};
+
+/// A copy for DNS in an outage.
+struct dns_copy {
+  view_content_ptr content = {};
+  bool is_current = false;
+  bool is_sample = false;
+};
+
+/// What the file lacks, in ascending order of importance.
+enum class unsaved_change : std::uint8_t { none, age, content };
+
+class answer_store {
+public:
+  explicit answer_store(store_settings settings);
+
+  const store_settings& settings() const { return settings_; }
+
+  // -- store_reads.cpp: what may answer ---------------------------------------
+
+  /// Returns the response if no server is needed. Otherwise adds to `rpc` what
+  /// the agent has, and what it can do in an outage.
+  std::optional<view_snapshot> begin(stored_read& read, remote_request& rpc,
+                                     instant now);
+  /// The same for a DNS query. The content has a packet as its body.
+  view_content_ptr begin(stored_read& read, remote_question& query,
+                         bool may_answer_here, instant now);
+  /// The records of a service if no server is needed, or null.
+  view_content_ptr find_service(const std::string& token, std::string_view name,
+                                instant now);
+  /// After a failure with `is_outage`. Its source states the age.
+  std::optional<view_snapshot> fall_back(const stored_read& read, instant now);
+  dns_copy fall_back_dns(const store_request& request, instant now);
+
+  // -- store_updates.cpp: what the servers say --------------------------------
+
+  /// Returns nothing if the reply is a difference that does not fit the base.
+  std::optional<view_snapshot> complete(const stored_read& read,
+                                        const remote_reply& reply, instant now);
+  /// `is_sample`: the service may have further instances.
+  void complete(const stored_read& read, const remote_packet& reply,
+                bool is_sample, instant now);
+  /// For every reply, before its client gets it. Returns false if its server
+  /// has earlier permissions of the token than the agent has seen.
+  bool note_reply(const std::string& token, const reply_facts& facts,
+                  instant now);
+  /// A client has seen the effects of the log up to here.
+  void note_shown(modify_index index);
+  /// The servers' indexes have started over.
+  void forget_indexes();
+  void clear();
+
+  // -- store_views.cpp: the views keep copies current -------------------------
+
+  /// `ticket` is not 0 if the fetch waits for the next change of the copy.
+  request_plan begin_fetch(stored_read& read, std::uint64_t ticket,
+                           instant now);
+  void end_fetch(const stored_read& read, std::uint64_t ticket, instant now);
+  /// `read` is null if the response is not to be kept.
+  std::optional<view_snapshot> complete_fetch(const stored_read* read,
+                                              const remote_reply& reply,
+                                              const view_snapshot& base,
+                                              const response_budget& budget,
+                                              instant now);
+  /// Whether a view may answer from the version that it has fetched.
+  bool allows(const stored_read& read, const view_snapshot& version, span age,
+              instant now);
+  /// Moves the copy to the budget of views, and back.
+  void hold(const stored_read& read);
+  void release(const stored_read& read, instant now);
+  /// See `record_pool::replace`.
+  void replace_records(const model::record_set_ptr& previous,
+                       const model::record_set_ptr& next);
+  std::size_t record_bytes() const;
+
+  // -- store_upkeep.cpp: notices and refreshes --------------------------------
+
+  /// Called, with the lock held, when `take_work` is due before its `next`.
+  void set_waker(std::function<void()> wake);
+  store_work take_work(std::size_t agents, instant now);
+  /// `response` is missing after a failure.
+  void on_report(const notices::poll& sent,
+                 const std::optional<notices::report>& response,
+                 bool is_supported, instant now);
+  /// A server was current at `sent_at`. If it holds the poll, its silence means
+  /// nothing until `quiet_until`.
+  void note_contact(instant sent_at, std::optional<instant> quiet_until);
+  void set_level(agent::service_level level, instant now);
+  agent::service_level level() const;
+  /// At the start and after a reload. The token's copies can then be refreshed.
+  void set_dns(const dns::settings& rules, const std::string& token);
+
+  // -- store_codec.cpp: the checkpoint; see storage/FORMATS.md ----------------
+
+  /// Appends what the settings allow on disk, and resets `unsaved`.
+  void encode(std::string& bytes, instant now);
+  /// Requires an empty store, and leaves it empty if it fails.
+  status decode(std::string_view bytes, int format, instant encoded_at,
+                instant now);
+  /// The highest index that a response has come from.
+  modify_index state_index() const;
+  agent::cluster_history history() const;
+  void set_history(agent::cluster_history history);
+  unsaved_change unsaved() const;
+  void mark(unsaved_change change);
+  std::size_t bytes() const;
+
+private:
+  struct refresh_need {
+    instant due;
+    bool is_urgent = false; // it is neither batched nor paced
+  };
+
+  // store_reads.cpp
+  const token_handle& token_for(const std::string& secret);
+  void start(stored_read& read, instant now);
+  void count_read(stored_copy& copy, instant now);
+  static bool is_steady(const stored_copy& copy, instant now);
+  bool is_covered(const stored_copy& copy) const;
+  bool is_covered(const token_state& token) const;
+  modify_index known_through(const stored_copy& copy) const;
+  instant known_at(const stored_copy& copy) const;
+  bool is_behind(const stored_copy& copy) const;
+  bool is_current(const stored_copy& copy, instant now) const;
+  bool may_answer(stored_copy& copy, instant now);
+  span accepted_age(const store_request& request) const;
+  stored_copy* best_copy(const token_state& token, const store_request& request,
+                         instant now);
+  modify_index subject_index(const store_request& request);
+  request_plan plan_for(const stored_read& read, instant now);
+  void add_base(stored_read& read, stored_copy& copy, remote_request& rpc);
+
+  // store_updates.cpp
+  stored_copy* put(const stored_read& read, view_snapshot& fetched,
+                   const reply_facts& facts, instant now);
+  void set_content(stored_copy& copy, const store_request& request,
+                   const view_content_ptr& content);
+  stored_copy* want_service(const stored_read& read, instant now);
+  void drop_packets(const stored_copy& service);
+  void show(const subject& about, topic_copies* topic, modify_index index,
+            instant now);
+  void end_refresh(const stored_read& read, bool has_succeeded, instant now);
+  void note_change(const stored_copy& copy, unsaved_change change);
+  void on_erase(stored_copy& copy);
+  void reset_indexes();
+
+  // store_upkeep.cpp
+  bool is_kept_current(const stored_copy& copy, instant now) const;
+  std::optional<refresh_need> need_of(const stored_copy& copy,
+                                      instant now) const;
+  void review(stored_copy& copy, instant now);
+  void review_all(instant now);
+  void unschedule(stored_copy& copy);
+  void settle(stored_copy& copy);
+  void on_notice(notices::topic id, modify_index index, instant now);
+  void add_refresh(stored_copy& copy, store_work& work, instant now);
+  void take_refreshes(store_work& work, instant now);
+  void pack_idle(store_work& work, instant now);
+  void wake_by(instant time);
+
+  // store_codec.cpp
+  bool may_write(const stored_copy& copy) const;
+  bool decode_copies(byte_reader& input, int format, instant encoded_at,
+                     bool is_recent);
+
+  const store_settings settings_;
+  mutable std::mutex mutex_; // guards the rest
+  dns::settings dns_;
+  grant_table grants_;
+  copy_table copies_;
+  notices::follower notices_;
+
+  // The newest log index that clients have been shown:
+  modify_index shown_ = 0;
+  modify_index shown_keys_ = 0;
+  modify_index shown_prefixes_ = 0;
+  modify_index shown_catalog_ = 0;
+  modify_index shown_forgotten_ = 0; // of topics that have no copy any more
+  modify_index state_index_ = 0;
+
+  agent::service_level level_ = agent::service_level::full;
+  std::optional<instant> outage_start_;
+  bool has_lost_servers_ = false;   // during this outage
+  std::optional<instant> heard_at_; // from a server with a leader
+  instant pinged_at_{};             // likewise, and it was current
+  instant contact_start_{};         // since when there was no gap in that
+  instant watches_confirmed_{};
+  instant notices_confirmed_{};
+  instant quiet_until_{};
+
+  /// The first is paced, and the second urgent.
+  std::array<std::map<refresh_slot, stored_copy*>, 2> refreshes_;
+  std::uint64_t refresh_count_ = 0;
+  std::size_t running_refreshes_ = 0;
+  instant paced_until_ = instant::min();
+  std::size_t agents_ = 1;
+  bool must_review_ = false;
+  std::function<void()> wake_;
+  instant wake_at_ = instant::max();
+
+  agent::cluster_history history_;
+  unsaved_change unsaved_ = unsaved_change::none;
+};
+
+} // namespace praetor::actors

@@ -1,0 +1,25 @@
+#pragma once
+
+// Sends a read that `answer_store::begin` has prepared, from the caller's own
+// actor, so that the store adds no hop.
+
+#include "actors/base/clock.hpp"
+#include "actors/messages/interfaces.hpp"
+#include "actors/serving/store/answer_store.hpp"
+
+namespace praetor::actors {
+
+struct store_fetch {
+  answer_store* store;
+  const clock* time;
+  cluster_client_actor servers;
+  stored_read read;
+  /// Gets the whole result, or a copy in an outage. Null: the reply's failure.
+  std::function<void(const remote_reply&, const view_snapshot*)> done;
+};
+
+void fetch_through_store(caf::scheduled_actor* self,
+                         std::shared_ptr<store_fetch> fetch,
+                         remote_request rpc);
+
+} // namespace praetor::actors

@@ -1,0 +1,386 @@
+#include "actors/serving/store/answer_file.hpp"
+
+#include "protocol/notices/notifier.hpp"
+#include "storage/disk/simulated_disk.hpp"
+
+#include <doctest/doctest.h>
+#include <spdlog/spdlog.h>
+
+namespace answer_store_test {
+
+using namespace praetor;
+using namespace praetor::actors;
+using namespace std::chrono_literals;
+
+constexpr const char* web = "/v1/health/service/web?stale";
+constexpr const char* file_path = "data/last-answers";
+
+remote_request request_for(const std::string& target,
+                           const std::string& token) {
+  return {.method = "GET",
+          .target = target,
+          .headers = {{"X-Consul-Token", token}}};
+}
+
+std::string body_of(const std::optional<view_snapshot>& found) {
+  return found ? *found->content->response()->body : "none";
+}
+
+struct host {
+  store_settings settings{.node_id = "id", .bytes_max = 1U << 20};
+  std::shared_ptr<storage::simulated_disk> disk =
+      std::make_shared<storage::simulated_disk>();
+  std::shared_ptr<answer_store> answers;
+  std::unique_ptr<answer_file> file;
+  instant now = instant(1h);
+  std::string token = "the-secret";
+  std::optional<token_grant> grant = token_grant{7};
+  std::uint64_t serial = 0;
+  request_plan plan;
+  std::string hit;
+
+  host() {
+    spdlog::set_level(spdlog::level::off);
+    REQUIRE(disk->create_directory("data"));
+    start();
+  }
+  void start() {
+    answers = std::make_shared<answer_store>(settings);
+    file = std::make_unique<answer_file>(answers, disk, "data", [this] {
+      return host_time{"boot", now.time_since_epoch(), {}, now};
+    });
+    file->load();
+  }
+  stored_read begin(const std::string& target) {
+    auto rpc = request_for(target, token);
+    stored_read read{store_request_of(rpc, "dc1").value_or(store_request())};
+    hit = body_of(answers->begin(read, rpc, now));
+    plan = rpc.plan;
+    return read;
+  }
+  remote_reply reply(const std::string& body, modify_index index,
+                     int status = 200) {
+    remote_reply made{
+        .status = status,
+        .content_type = "application/json",
+        .body = body,
+        .is_read = true,
+        .source = {index},
+        .facts = {.state_index = index, .grant = grant, .serial = ++serial}};
+    answers->note_reply(token, made.facts, now);
+    return made;
+  }
+  void put(const std::string& target, const std::string& body,
+           modify_index index = 1, int status = 200) {
+    const auto read = begin(target);
+    answers->complete(read, reply(body, index, status), now);
+  }
+  std::string find(const std::string& target) {
+    return body_of(answers->fall_back(begin(target), now));
+  }
+  std::string save() const {
+    REQUIRE(file->save());
+    return *disk->read_all(file_path, SIZE_MAX);
+  }
+};
+
+TEST_CASE_FIXTURE(host,
+                  "any read saves an answer, and only stale ones get it") {
+  put("/v1/health/service/web?tag=a&passing=1&consistent&dc=dc1", "first");
+  const std::string target = "/v1/health/service/web?passing&tag=a";
+  now += 10s;
+  CHECK(find(target + "&stale&wait=1s") == "first");
+  CHECK(find(target + "&max_stale=11s") == "first");
+  for (const auto* other : {"", "&consistent", "&stale&max_stale=9s",
+                            "&stale&dc=dc2", "&stale&tag=b"})
+    CHECK(find(target + other) == "none");
+  token = "another";
+  CHECK(find(target + "&stale") == "none");
+}
+
+TEST_CASE_FIXTURE(host, "the newest answer stays, whatever arrives later") {
+  put(web, "new", 9);
+  put(web, "old", 8);
+  put(web, "No cluster leader", 0, 500);
+  CHECK(find(web) == "new");
+  put(web, std::string(settings.bytes_max, 'x'), 10);
+  CHECK(find(web) == "none");
+}
+
+TEST_CASE_FIXTURE(host, "a token loses its answers with its permissions") {
+  grant = {7, 1h};
+  put(web, "instances");
+  SUBCASE("it is deleted") {
+    grant = token_grant();
+    reply("true", 2);
+  }
+  SUBCASE("it is deleted between a read and its response") {
+    grant = token_grant();
+    put(web, "instances", 2);
+    put(web, "ACL not found", 3, 403);
+  }
+  SUBCASE("it expires") {
+    now += 1h;
+  }
+  SUBCASE("it changes, and an earlier reply is applied late") {
+    const auto read = begin(web);
+    const auto earlier = reply("instances", 2);
+    grant = {8};
+    reply("true", 2);
+    answers->complete(read, earlier, now);
+  }
+  CHECK(find(web) == "none");
+  CHECK(save().find("instances") == std::string::npos);
+}
+
+TEST_CASE_FIXTURE(host, "some tokens are trusted only for token_ttl") {
+  SUBCASE("down_policy is deny") {
+    settings.denies_when_down = true;
+  }
+  SUBCASE("the server does not report expiries") {
+    grant.reset();
+  }
+  start();
+  put(web, "instances");
+  now += settings.token_ttl;
+  CHECK(find(web) == "instances");
+  now += 1s;
+  CHECK(find(web) == "none");
+}
+
+TEST_CASE_FIXTURE(host,
+                  "a flood displaces no service, even of the same token") {
+  put(web, "instances");
+  for (int i = 0; i < 5000; ++i) {
+    put("/v1/kv/" + std::to_string(i), std::string(1000, 'x'));
+    put("/v1/health/service/" + std::to_string(i), "[]");
+    REQUIRE(answers->bytes() <= settings.bytes_max);
+  }
+  CHECK(find(web) == "instances");
+}
+
+TEST_CASE_FIXTURE(host, "invented tokens displace only each other") {
+  grant = {token_grant::no_acls};
+  token.clear();
+  put(web, "instances");
+  for (int i = 0; i < 2000; ++i) {
+    token = std::to_string(i);
+    put(web, token + std::string(1000, 'x'));
+  }
+  token.clear();
+  CHECK(find(web) == "instances");
+}
+
+TEST_CASE_FIXTURE(host, "tokens share a response, but not its updates") {
+  const std::string large(settings.bytes_max / 4, 'x');
+  for (int i = 0; i < 100; ++i) {
+    token = std::to_string(i);
+    put(web, large);
+  }
+  put(web, "newer");
+  CHECK(save().size() < 2 * large.size());
+  start();
+  CHECK(find(web) == "newer");
+  token = "0";
+  CHECK((find(web) == large));
+  answers->clear();
+  CHECK(answers->bytes() == 0);
+}
+
+TEST_CASE_FIXTURE(host, "secrets reach the file only while settings allow it") {
+  settings.outage = {.save_key_values = true, .save_private_keys = true};
+  start();
+  put("/v1/kv/a", "password");
+  put(web, "BEGIN EC PRIVATE KEY");
+  CHECK(save().find(token) == std::string::npos);
+  start();
+  CHECK(find("/v1/kv/a?stale") == "password");
+  CHECK(find(web) == "BEGIN EC PRIVATE KEY");
+  settings.outage = {};
+  start();
+  CHECK(answers->unsaved() == unsaved_change::content);
+  put("/v1/kv/b", "password");
+  for (const auto* secret : {"password", "PRIVATE"})
+    CHECK(save().find(secret) == std::string::npos);
+}
+
+TEST_CASE_FIXTURE(host, "answers and tokens age while the agent is down") {
+  grant = {7, 1h};
+  put(web, "instances");
+  save();
+  now += 30min;
+  start();
+  CHECK(find(std::string(web) + "&max_stale=29m") == "none");
+  CHECK(find(std::string(web) + "&max_stale=31m") == "instances");
+  now += 30min;
+  CHECK(find(web) == "none");
+  CHECK(time_between({"a", 9s, 5h}, {"a", 10s, 1h}) == 1s);
+  CHECK(time_between({"a", 9s, 5h}, {"b", 10s, 6h}) == 1h);
+  CHECK(time_between({"a", 9s, 5h}, {"b", 10s, 1h}) == 10s);
+}
+
+TEST_CASE_FIXTURE(host, "a torn, damaged or foreign file is discarded") {
+  put(web, "instances");
+  const auto intact = save();
+  auto load = [&](const std::string& bytes) {
+    REQUIRE(storage::replace_file(*disk, "data", answer_file_name, bytes));
+    start();
+    return find(web);
+  };
+  for (std::size_t at = 0; at < intact.size(); ++at) {
+    auto flipped = intact;
+    flipped[at] ^= 1;
+    REQUIRE(load(flipped) == "none");
+    REQUIRE(load(intact.substr(0, at)) == "none");
+  }
+  CHECK(load(intact) == "instances");
+  settings.node_id = "other";
+  CHECK(load(intact) == "none");
+  CHECK(!disk->read_all(file_path, SIZE_MAX));
+}
+
+TEST_CASE_FIXTURE(host,
+                  "no copy answers once its host has seen a later state") {
+  put(web, "old", 5);
+  put("/v1/health/service/db?stale", "unrelated", 8);
+  CHECK(find(web) == "old");
+  CHECK(plan.subject_index == 5);
+  put("/v1/catalog/service/WEB?consistent", "new", 9);
+  CHECK(find(web) == "none");
+  save();
+  start();
+  CHECK(find(web) == "none");
+  CHECK(plan.subject_index == 9);
+}
+
+TEST_CASE_FIXTURE(host,
+                  "a setting extends the outage to default lookups only") {
+  settings.outage.serve_default_reads = true;
+  start();
+  put(web, "instances");
+  put("/v1/kv/a", "value");
+  CHECK(find("/v1/health/service/web") == "instances");
+  for (const auto* target : {"/v1/kv/a", "/v1/health/service/web?leader",
+                             "/v1/health/service/web?consistent"}) {
+    CHECK(find(target) == "none");
+    CHECK_FALSE(plan.may_be_stale);
+  }
+}
+
+// A host whose server sends notices, and has one body for every subject.
+struct followed_host : host {
+  notices::notifier server{SIZE_MAX};
+  std::vector<notices::poll> polls;
+  modify_index index = 1;
+  std::string body = "first";
+  int refreshes = 0;
+
+  void change(notices::topic topic, std::string next) {
+    server.on_change(topic, ++index);
+    body = std::move(next);
+    deliver();
+  }
+  void deliver() {
+    server.advance(index);
+    server.expire(now);
+    for (const auto& [id, report] : server.take_reports())
+      answers->on_report(polls[id - 1], report, true, now);
+  }
+  void run(span duration) {
+    for (const auto end = now + duration; now < end;) {
+      auto work = answers->take_work(1, now += 100ms);
+      for (const auto& [read, rpc] : work.reads) {
+        answers->complete(read, reply(body, index), now);
+        ++refreshes;
+      }
+      if (work.poll) {
+        polls.push_back(*work.poll);
+        server.on_poll(polls.size(), polls.back(), index, {}, now);
+      }
+      deliver();
+      answers->note_contact(now, now + 550ms);
+    }
+  }
+  std::string local(const std::string& target) {
+    begin(target);
+    return hit;
+  }
+};
+
+const auto web_topic = notices::catalog_topic("s:web");
+
+TEST_CASE_FIXTURE(followed_host, "steady stale reads need no server") {
+  put(web, body);
+  run(1s);
+  for (int i = 1; i < steady_reads_min; ++i)
+    CHECK(local(web) == "none");
+  CHECK(local(web) == "first");
+  CHECK(local("/v1/health/service/web") == "none");
+  SUBCASE("until the service changes") {
+    change(web_topic, "second");
+  }
+  SUBCASE("until the token changes") {
+    grant = {8};
+    change(notices::token_topic(token), "second");
+  }
+  SUBCASE("until a policy changes") {
+    change(notices::rules_topic(), "first");
+  }
+  SUBCASE("until the host writes") {
+    answers->note_shown(++index);
+  }
+  SUBCASE("until the server is silent") {
+    now += 600ms;
+  }
+  SUBCASE("until the servers were recovered without a write") {
+    answers->set_level(agent::service_level::none, now);
+    answers->set_level(agent::service_level::full, now);
+    body = "earlier";
+  }
+  CHECK(local(web) == "none");
+  run(1s);
+  CHECK(local(web) == body);
+}
+
+TEST_CASE_FIXTURE(followed_host, "rare names cost only their changes") {
+  for (int i = 0; i < 500; ++i)
+    put("/v1/health/service/" + std::to_string(i) + "?stale", body);
+  put(web, body);
+  run(1min);
+  CHECK(refreshes == 0);
+  CHECK(polls.size() <= 5);
+  for (int i = 0; i < 100; ++i) {
+    change(web_topic, std::to_string(i));
+    run(100ms);
+  }
+  run(20s);
+  CHECK(refreshes == 2);
+  CHECK(polls.size() <= 16);
+  CHECK(find(std::string(web) + "&max_stale=1s") == "99");
+  CHECK(plan.copy == request_plan::copy_state::current);
+}
+
+TEST_CASE_FIXTURE(followed_host, "an outdated copy waits, and denies nothing") {
+  const auto* const passing = "/v1/health/service/web?stale&passing";
+  put(web, body);
+  put(passing, "[]");
+  run(1min);
+  CHECK(find(passing) == "[]");
+  change(web_topic, "second");
+  CHECK(find(passing) == "none");
+  CHECK(find(web) == "first");
+  CHECK(plan.copy == request_plan::copy_state::outdated);
+}
+
+TEST_CASE_FIXTURE(followed_host, "copies are read again with new permissions") {
+  put(web, body);
+  put("/v1/kv/a", body);
+  run(1min);
+  grant = {8};
+  change(notices::rules_topic(), "more");
+  run(3s);
+  CHECK(find(web) == "more");
+  CHECK(find("/v1/kv/a?stale") == "more");
+}
+
+} // namespace answer_store_test
