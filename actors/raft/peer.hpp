@@ -7,6 +7,7 @@
 #include "actors/raft/telemetry.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
+#include "protocol/model/sync_fence.hpp"
 #include "protocol/raft/apply_queue.hpp"
 #include "protocol/raft/freshness.hpp"
 #include "protocol/raft/server_health.hpp"
@@ -149,6 +150,8 @@ struct raft_peer_state : raft_peer_parts {
   instant tick_due{};
   bool tick_was_put_off = false; // the next one is not
   timer_id tick_timer;
+
+  model::fence_table fences;
 
   // -- who waits
   std::map<log_index, proposer> proposers;

@@ -57,6 +57,14 @@ bool is_undecided(const raft_peer_state& state, log_index index) {
   return index > state.core->applied_index();
 }
 
+status check_fence(raft_peer_state& state, const proposal& write) {
+  const auto fence = model::decode_fence(model::stamped_at(*write.data));
+  if (!fence || !state.core->is_leader())
+    return {};
+  return state.fences.admit(model::stamped_node(*write.data), *fence,
+                            state.core->current_term().value);
+}
+
 void append(raft_peer_ptr self, const proposal& given,
             outcome_promise promise) {
   auto& state = self->state;
@@ -74,6 +82,8 @@ void append(raft_peer_ptr self, const proposal& given,
                                  std::to_string(apply_backlog_bytes_max >> 20) +
                                  " MiB of writes left to apply, which is the "
                                  "limit; try again later"));
+  if (auto ok = check_fence(state, given); !ok)
+    return refuse(promise, ok.failure());
   auto fitted = given;
   auto growth = fit_into_quota(state, fitted);
   if (!growth)

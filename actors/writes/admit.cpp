@@ -155,6 +155,22 @@ bool takes_locks(const model::command& command) {
                : is_lock(command);
 }
 
+// The leader finds an agent's fence in the stamp, and applies it to the node of
+// the author, who must therefore be writing that node.
+model::stamp stamp_with_fence(const model::command& command,
+                              const write_context& context) {
+  const auto* put = std::get_if<model::catalog_register>(&command);
+  const auto* removal = std::get_if<model::catalog_deregister>(&command);
+  if (command.fence == 0 || (put == nullptr && removal == nullptr) ||
+      !context.features.allows(model::feature_id::later_records))
+    return context.stamp;
+  const auto& node = put != nullptr ? put->node.name : removal->node;
+  auto by = context.stamp.by;
+  if (!by)
+    by = std::make_shared<const model::author>(model::author{{}, node, {}});
+  return by->node == node ? model::stamp{command.fence, by} : context.stamp;
+}
+
 } // namespace
 
 result<proposal> admit(model::command& command, const write_context& context) {
@@ -163,10 +179,10 @@ result<proposal> admit(model::command& command, const write_context& context) {
     return ok.failure();
   if (checks.fence && is_fenced(context.state) && writes_homed_data(command))
     return storage::fenced_write();
+  const auto stamp = stamp_with_fence(command, context);
   proposal admitted;
   admitted.data.bytes_ = std::make_shared<const std::string>(
-      context.stamp ? model::encode(context.stamp, command)
-                    : model::encode(command));
+      stamp ? model::encode(stamp, command) : model::encode(command));
   admitted.needs_leader_check =
       (checks.locks && (takes_locks(command) || begins_time(command))) ||
       (checks.serial && (model::is_slow_to_decode(*admitted.data) ||

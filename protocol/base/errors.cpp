@@ -2,6 +2,8 @@
 
 #include "protocol/base/error_hints.hpp"
 
+#include <charconv>
+
 namespace praetor {
 namespace {
 
@@ -144,6 +146,22 @@ bool is_rate_limited(std::string_view text) {
   return has_error_head(text, error_texts::server_rate) ||
          has_error_head(text, error_texts::leader_rate) ||
          has_error_head(text, error_texts::agent_rate);
+}
+
+constexpr std::string_view outdated_fence_text =
+    "the write may be older than another of its agent: fence=";
+
+error outdated_fence(std::int64_t valid_fence) {
+  return fail(errc::unavailable,
+              std::string(outdated_fence_text) + std::to_string(valid_fence));
+}
+
+std::int64_t valid_fence_in(std::string_view text) {
+  std::int64_t fence = 0;
+  if (text.starts_with(outdated_fence_text))
+    std::from_chars(text.data() + outdated_fence_text.size(),
+                    text.data() + text.size(), fence);
+  return fence;
 }
 
 error write_overload() {

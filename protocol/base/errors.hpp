@@ -57,6 +57,11 @@ bool is_rate_limited(std::string_view text);
 error write_overload();
 bool is_write_overload(std::string_view text);
 
+/// The leader rejects an agent's command; see model/sync_fence.hpp.
+error outdated_fence(std::int64_t valid_fence);
+/// 0 for the text of any other error.
+std::int64_t valid_fence_in(std::string_view text);
+
 /// The transport has too many bytes pending for a peer.
 error queue_full(std::string_view detail);
 bool is_queue_full(std::string_view text);

@@ -334,6 +334,8 @@ using any_command = std::variant<
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
+  /// An encoded `sync_fence`, or 0. It reaches the leader, but not the log.
+  std::int64_t fence = 0;
 };
 
 template <class T, class... Kinds>

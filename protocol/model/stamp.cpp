@@ -4,6 +4,7 @@
 #include "protocol/model/stamp.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/model/sync_fence.hpp"
 
 #include <algorithm>
 
@@ -98,6 +99,11 @@ wall_ns stamped_at(std::string_view entry) {
   return in.failed() ? 0 : static_cast<wall_ns>(at);
 }
 
+std::string stamped_node(std::string_view entry) {
+  stamp when;
+  return take_stamp(entry, {}, when) && when.by ? when.by->node : "";
+}
+
 std::shared_ptr<const std::string>
 stamped(const std::shared_ptr<const std::string>& command, wall_ns now) {
   PRAETOR_ASSERT(command && now > 0);
@@ -142,6 +148,8 @@ result<logged_command> decode_logged(std::string_view entry,
     out = fail(errc::corrupt, "command: failed to decode its time and author");
   else if (auto ok = decode_command(entry, out->what); !ok)
     out = ok.failure();
+  else if (decode_fence(out->when.at))
+    out->what.fence = out->when.at;
   return out;
 }
 

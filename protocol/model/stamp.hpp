@@ -49,6 +49,9 @@ std::string with_stamp(const stamp& when, std::string_view command);
 /// When an entry says that it was proposed; 0 if it does not.
 wall_ns stamped_at(std::string_view entry);
 
+/// The node of the entry's author; empty if it has none.
+std::string stamped_node(std::string_view entry);
+
 /// How far the clock of another server may be off before the leader corrects
 /// its stamps.
 inline constexpr span clock_skew_max = std::chrono::seconds(5);

@@ -1,4 +1,6 @@
 #include "tests/support/stand_ins.hpp"
+
+#include "protocol/model/stamp.hpp"
 #include "tests/support/proposals.hpp"
 
 namespace praetor::tests {
@@ -91,7 +93,7 @@ cluster_client_actor record_sessions(actor_world& world, session_log& into,
           return pass_on(given);
         },
         [&into, pass_on](at::lock, const proposal& given) {
-          into.proposals.push_back(*model::decode_command(*given.data));
+          into.proposals.push_back(model::decode_logged(*given.data)->what);
           return pass_on(given);
         },
         [&into](at::read, read_mode proof) {
@@ -150,17 +152,17 @@ fake_raft::fake_raft(actor_world& world) : world_(world) {
   handle = world.stand_in<raft_peer_actor>([this](event_based_actor* self) {
     auto take = [this, self](const proposal& given) {
       auto promise = self->make_response_promise<model::outcome>();
-      auto command = model::decode_command(*given.data);
+      auto command = model::decode_logged(*given.data);
       PRAETOR_ASSERT(command);
-      commands.push_back(*command);
+      commands.push_back(command->what);
       model::outcome refused;
       if (refusal) {
         refused.failure = *refusal;
         promise.deliver(refused);
       } else if (holds) {
-        waiting_.push_back({*command, promise});
+        waiting_.push_back({command->what, promise});
       } else {
-        promise.deliver(apply(*command));
+        promise.deliver(apply(command->what));
       }
       return promise;
     };

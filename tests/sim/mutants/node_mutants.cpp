@@ -58,13 +58,13 @@ public:
 
   /// Whether this command never gets to the leader.
   bool loses(const std::string& bytes) {
-    auto command = model::decode_command(bytes);
+    auto command = model::decode_logged(bytes);
     if (!command)
       return false;
-    if (auto* gone = std::get_if<model::catalog_deregister>(&*command))
+    if (auto* gone = std::get_if<model::catalog_deregister>(&command->what))
       return !loses_repeats_ &&
              !registered_.contains(gone->service_id + "/" + gone->check_id);
-    auto* given = std::get_if<model::catalog_register>(&*command);
+    auto* given = std::get_if<model::catalog_register>(&command->what);
     if (!given)
       return false;
     // A service is registered with its checks; else it is one check, or the
