@@ -193,6 +193,7 @@ struct call_handler {
         .then(
             [self = self, whose, id = asked.id](const std::string& status,
                                                 const std::string& output) {
+              review_heartbeat(self, id, status);
               self->state.core.on_status(id, status, output, whose);
               carry_out(self);
             },
@@ -327,14 +328,6 @@ void sync_later(agent_ptr self, span delay) {
   self->state.next_sync = time.remind(self, delay, at::sync::value);
 }
 
-void on_lead(agent_ptr self, bool has_leader) {
-  self->state.core.on_leader(has_leader);
-  if (has_leader)
-    propose_defaults(self);
-  self->state.components.on_leader(has_leader);
-  carry_out(self);
-}
-
 void on_sync(agent_ptr self) {
   follow_defaults(self);
   follow_cluster_size(self);
@@ -350,7 +343,7 @@ void perform(agent_ptr self, const agent::output& out) {
   for (auto& id : out.stop)
     stop_checker(self, id);
   for (auto& id : out.start)
-    start_checker(self, id);
+    start_checker(self, id, out.start.size());
   for (auto* ids : {&out.stop, &out.start})
     for (auto& id : *ids)
       state.memory.update_check(id);
@@ -408,7 +401,8 @@ void on_change(agent_ptr self) {
   carry_out(self);
 }
 
-agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
+timed_agent_actor::behavior_type agent(agent_ptr self,
+                                       agent_context_ptr context) {
   PRAETOR_ASSERT(context->lan);
   auto& state = self->state;
   state.context = std::move(context);
@@ -417,6 +411,9 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
   state.applied_config = state.context->current_config();
   state.rng = prng(seed);
   state.core = agent::core(settings_of(*state.context), seed + 1);
+  state.fences = model::fence_issuer(state.context->wall_ms());
+  state.holds = agent::failure_holds(!state.context->config().server,
+                                     state.context->time->now());
   state.memory = {client_memory(), state.local,
                   state.context->access != nullptr};
   state.core.set_tokens(tokens_of(*state.context));
@@ -464,6 +461,8 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
         on_service_query_timeout(self->state, ticket);
       },
       [=](at::defaults) { on_defaults_poll(self); },
+      [=](at::tick) { on_hold_timer(self); },
+      [=](at::watch) { self->state.means->listeners->poll(); },
   };
 }
 

@@ -11,8 +11,10 @@
 #include "actors/agent/context.hpp"
 #include "actors/agent/registration_memory.hpp"
 #include "protocol/agent/core.hpp"
+#include "protocol/agent/failure_holds.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/sync_fence.hpp"
 
 namespace praetor::actors {
 
@@ -85,9 +87,14 @@ struct agent_state {
   bool is_displaced = false; // another live host has this node in the catalog
   std::string sync_error;    // the latest since the last anti-entropy run
   bool has_blocked_tag = false; // see `gossip::sync_blocked_tag`
+  model::fence_issuer fences;
+  agent::failure_holds holds;
+  timer_id hold_timer{};
 
   std::map<std::string, running_checker> checkers; // by check ID
   std::shared_ptr<const checker_means> means;      // shared by all checkers
+  /// Set once the checks of the start are running.
+  std::optional<health::probe_budget> first_probes;
   bool is_stopping = false; // the checkers have stopped and no more may start
   std::map<std::string, exposed_check> exposed_checks; // by check ID
   proxy_defaults defaults;
@@ -105,9 +112,13 @@ struct agent_state {
   std::vector<agent_reply> leavers;
 };
 
-using agent_ptr = io::pinned_ptr<agent_actor, agent_state>;
+/// With the timers of the held failures and of the listener watch.
+using timed_agent_actor =
+    agent_actor::extend<caf::reacts_to<at::tick>, caf::reacts_to<at::watch>>;
+using agent_ptr = io::pinned_ptr<timed_agent_actor, agent_state>;
 
-agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context);
+timed_agent_actor::behavior_type agent(agent_ptr self,
+                                       agent_context_ptr context);
 
 /// Executes the core's output. Must follow every call into the core.
 void carry_out(agent_ptr self);
@@ -187,9 +198,26 @@ void propose_defaults(agent_ptr self);
 /// Returns the error message for an invalid check, or an empty string.
 std::string check_fault(const model::check_definition& definition);
 health::limits check_limits(const agent_state& state);
-void start_checker(agent_ptr self, const std::string& id);
+/// `batch_size` is the number of checks that start together.
+void start_checker(agent_ptr self, const std::string& id,
+                   std::size_t batch_size = 1);
 void stop_checker(agent_ptr self, const std::string& id);
 void on_report(agent_ptr self, const check_report& news);
+
+// -- outages.cpp: failures that an outage may have caused --------------------
+
+void on_lead(agent_ptr self, bool has_leader);
+void on_hold_timer(agent_ptr self);
+/// Executes the output of `agent_state::holds`. `carry_out` must follow.
+void apply_holds(agent_ptr self);
+/// Holds the failures that the catalog lacks after a restore or a restart.
+void hold_unlisted_failures(agent_ptr self,
+                            const agent::check_lookup& in_catalog);
+/// These two precede `core::on_status`.
+void review_report(agent_ptr self, const model::local_check& check,
+                   const check_report& report);
+void review_heartbeat(agent_ptr self, const std::string& id,
+                      const std::string& status);
 
 // -- aliases.cpp: alias checks of other nodes --------------------------------
 

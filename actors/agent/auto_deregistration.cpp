@@ -19,12 +19,13 @@ constexpr span floor_query_interval = std::chrono::seconds(10);
 constexpr span floor_recovery_time = std::chrono::minutes(1);
 
 constexpr const char* floor_is_holding = "MinHealthyPercent is holding";
+constexpr const char* servers_are_unavailable = "the servers are unavailable";
 
 // Null if nothing pauses. Older servers lack the route, and an instance whose
 // token is denied could never report its recovery.
 const char* pause_reason(const http::api_response& response) {
   if (response.status == 0 || response.status == 429 || response.status >= 500)
-    return "the servers are unavailable";
+    return servers_are_unavailable;
   auto json = http::parse_json(response.body);
   return json && http::truth_of(*json, "Holding") ? floor_is_holding : nullptr;
 }
@@ -78,8 +79,9 @@ void on_retire(agent_ptr self, const std::string& service) {
   if (context.config().server) {
     auto newest = context.published->state.newest();
     auto floor = floor_of(*newest, name);
+    const auto* reason = floor.is_holding() ? floor_is_holding : nullptr;
     retire_or_pause(self, service,
-                    floor.is_holding() ? floor_is_holding : nullptr);
+                    state.core.has_leader() ? reason : servers_are_unavailable);
     return;
   }
   state.pauses[service].next_query = instant::max();

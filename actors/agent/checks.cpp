@@ -28,16 +28,42 @@ void stop_checker(agent_ptr self, const std::string& id) {
     return;
   self->send(found->second.actor, at::stop::value);
   self->state.checkers.erase(found);
+  self->state.holds.forget(id);
+  apply_holds(self);
 }
 
 namespace {
+
+// Registrations beyond this rate spread their first probes.
+constexpr health::probe_rate first_probe_rate{8,
+                                              std::chrono::milliseconds(100)};
+
+bool may_probe_at_once(agent_state& state, std::size_t batch_size) {
+  return state.context->config().checks_policy.early_probes &&
+         state.first_probes &&
+         std::cmp_less_equal(batch_size, first_probe_rate.burst) &&
+         state.first_probes->take(first_probe_rate, state.context->time->now());
+}
+
+std::shared_ptr<listener_watch> make_listener_watch(agent_ptr self) {
+  const auto& context = *self->state.context;
+  if (!context.listeners || !context.config().checks_policy.early_probes)
+    return nullptr;
+  return std::make_shared<listener_watch>(
+      context.listeners,
+      std::shared_ptr<job_board>(context.published, &context.published->jobs),
+      [self, time = context.time](span delay) {
+        time->remind(self, delay, at::watch::value);
+      });
+}
 
 const std::shared_ptr<const checker_means>& means_of_checkers(agent_ptr self) {
   auto& state = self->state;
   if (!state.means) {
     auto& context = *state.context;
     state.means = std::make_shared<const checker_means>(checker_means{
-        self, context.time, context.start_probe, check_limits(state)});
+        self, context.time, context.start_probe, check_limits(state),
+        &client_memory(), make_listener_watch(self)});
   }
   return state.means;
 }
@@ -54,7 +80,8 @@ bool is_probed_unchanged(const agent_state& state, const std::string& id) {
 
 } // namespace
 
-void start_checker(agent_ptr self, const std::string& id) {
+void start_checker(agent_ptr self, const std::string& id,
+                   std::size_t batch_size) {
   if (is_probed_unchanged(self->state, id))
     return;
   stop_checker(self, id);
@@ -77,6 +104,8 @@ void start_checker(agent_ptr self, const std::string& id) {
   made.seed = state.rng.next();
   if (kind == "ttl")
     made.ttl_left = state.core.resume_ttl(id, state.context->wall_ms());
+  else
+    made.probes_at_once = may_probe_at_once(state, batch_size);
   if (!found->second.has_result)
     made.prompt_among = state.local.checks.size();
   auto actor = io::spawn_small(self->system(), state.context->loop,
@@ -89,6 +118,7 @@ void on_report(agent_ptr self, const check_report& news) {
   auto found = self->state.local.checks.find(news.id);
   if (found == self->state.local.checks.end())
     return;
+  review_report(self, found->second, news);
   auto before = found->second.own_status();
   // A check is critical before its first probe, which may find that it is. For
   // a tag check, that is no problem.
@@ -96,7 +126,7 @@ void on_report(agent_ptr self, const check_report& news) {
     if (before != news.status)
       log::info("agent: Tag check is now {}: check={}", news.status, news.id);
   } else if (before != news.status ||
-             news.status != model::check_status::passing)
+             (news.status != model::check_status::passing && !news.is_repeated))
     log::write(news.status == model::check_status::passing ? log::level::info
                                                            : log::level::warn,
                "agent: Check is now {}: check={}", news.status, news.id);

@@ -44,6 +44,7 @@ struct agent_context {
   io::loop* loop = nullptr;
   std::vector<const io::loop*> all_loops; // the core loop first
   probe_starter start_probe;
+  std::shared_ptr<praetor::io::listener_source> listeners; // may be null
   std::shared_ptr<metrics_registry> metrics =
       std::make_shared<metrics_registry>();
   std::uint64_t seed = 1;

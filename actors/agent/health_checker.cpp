@@ -1,5 +1,5 @@
-// A health checker decides nothing: `health::check` does. It starts probes,
-// keeps the time, and passes changes on to the agent.
+// A health checker decides nothing: `health::check` and its schedule do. It
+// starts probes, keeps the time, and passes changes on to the agent.
 
 #include "actors/agent/health_checker.hpp"
 
@@ -77,12 +77,27 @@ void arm_deadline(health_checker_ptr self) {
         state.means->time->remind(self, *wait, at::tick::value, number);
 }
 
+// A run that is over is not worth its memory.
+void drop_probe(health_checker_state& state) {
+  state.probe = {};
+  state.charge = {};
+  ++state.probe_number; // its result may be in the mailbox
+}
+
+void plan_probe(health_checker_ptr self) {
+  const auto now = self->state.means->time->now();
+  if (const auto due = self->state.schedule.due(); due && *due > now)
+    later(self, *due - now, at::probe::value);
+  else if (due)
+    sender_to(self)(at::probe::value);
+}
+
 // A lack of memory is no evidence about the service, so the status stays. The
 // delay varies, so that the same checks do not lose every time.
 void postpone_probe(health_checker_ptr self) {
   auto& state = self->state;
-  state.probe = {};
-  state.charge = {};
+  drop_probe(state);
+  state.schedule.on_abort();
   later(self, state.check->prompt_first_delay(0) + health::probe_slot_max,
         at::probe::value);
 }
@@ -103,11 +118,16 @@ void on_tick(health_checker_ptr self, std::uint64_t number) {
 
 void begin_probe(health_checker_ptr self) {
   auto& state = self->state;
-  if (!std::exchange(state.has_turn, false) && io::is_contended()) {
+  const auto now = state.means->time->now();
+  const bool has_turn = std::exchange(state.has_turn, false);
+  if (const auto due = state.schedule.due(); !due || *due > now)
+    return plan_probe(self);
+  if (!has_turn && io::is_contended()) {
     state.has_turn = true;
     return io::queue_turn(state.client,
                           std::bind_front(sender_to(self), at::probe::value));
   }
+  state.schedule.on_start(now);
   auto definition = state.definition->open();
   state.charge = {
       *state.means->memory, memory_use::probe,
@@ -121,9 +141,9 @@ void begin_probe(health_checker_ptr self) {
     return;
   state.probe = state.means->start_probe(
       definition, state.check->rules(),
-      [send = sender_to(self)](health::probe_result found) {
-        send(at::report::value, std::move(found.status),
-             std::move(found.output));
+      [send = sender_to(self),
+       number = state.probe_number](health::probe_result found) {
+        send(at::report::value, number, std::move(found));
       });
   state.probe.observe(
       {charge,
@@ -131,17 +151,52 @@ void begin_probe(health_checker_ptr self) {
        state.client});
 }
 
-void on_result(health_checker_ptr self, const std::string& status,
-               const std::string& output) {
+// The probe has resolved the target's name, and so knows what to watch.
+void watch_target(health_checker_ptr self,
+                  const health::tcp_addresses& dialed) {
   auto& state = self->state;
+  if (!state.means->listeners || dialed.empty() || dialed == state.watched ||
+      state.definition->kind() == "docker")
+    return;
+  state.watched = dialed;
+  state.schedule.set_listening(state.means->listeners->watch(
+      self->id(), dialed, std::bind_front(sender_to(self), at::watch::value)));
+}
+
+void on_result(health_checker_ptr self, std::uint32_t number,
+               const health::probe_result& found) {
+  auto& state = self->state;
+  if (number != state.probe_number)
+    return;
   auto now = state.means->time->now();
-  state.probe = {}; // a run that is over is not worth its memory
-  state.charge = {};
+  auto& check = *state.check;
+  drop_probe(state);
   state.buffered_bytes = 0;
-  pass_on(self, state.check->on_result({status, output}, now));
-  if (state.check->rules().deregister_after > span{})
+  watch_target(self, found.dialed);
+  const bool was_recheck = state.schedule.is_rechecking();
+  const auto news = state.schedule.on_result(check, found, now);
+  if (news || was_recheck)
+    self->send(state.means->agent, at::report::value,
+               check_report{state.definition->open().id, check.status(),
+                            check.output(),
+                            (now - state.schedule.started_at()).count(),
+                            health::is_refused(found), !news});
+  if (check.rules().deregister_after > span{})
     arm_deadline(self);
-  later(self, state.check->next_probe(now) - now, at::probe::value);
+  plan_probe(self);
+}
+
+void on_recheck(health_checker_ptr self) {
+  drop_probe(self->state);
+  self->state.schedule.recheck(self->state.means->time->now());
+  plan_probe(self);
+}
+
+void on_listener(health_checker_ptr self, bool is_listening) {
+  auto& state = self->state;
+  state.schedule.on_listener(*state.check, is_listening,
+                             state.means->time->now());
+  plan_probe(self);
 }
 
 caf::result<std::string, std::string> on_update(health_checker_ptr self,
@@ -169,22 +224,28 @@ void health_checker(health_checker_ptr self,
     state.check->restore(parts.status, parts.output);
   if (parts.ttl_left)
     state.check->resume_ttl(parts.means->time->now() + *parts.ttl_left);
-  if (state.check->rules().interval > span{})
-    later(self,
-          parts.prompt_among
-              ? state.check->prompt_first_delay(*parts.prompt_among)
-              : state.check->first_delay(),
-          at::probe::value);
   arm_deadline(self);
+  if (state.check->rules().interval <= span{})
+    return;
+  const auto now = parts.means->time->now();
+  state.schedule = health::probe_schedule(
+      now + (parts.prompt_among
+                 ? state.check->prompt_first_delay(*parts.prompt_among)
+                 : state.check->first_delay()));
+  if (parts.probes_at_once)
+    state.schedule.probe_at_once(now);
+  plan_probe(self);
 }
 
 health_checker_actor::behavior_type
 health_checker_state::handlers(health_checker_ptr self) {
   return {
       [=](at::probe) { begin_probe(self); },
-      [=](at::report, const std::string& status, const std::string& output) {
-        on_result(self, status, output);
+      [=](at::report, std::uint32_t number, const health::probe_result& found) {
+        on_result(self, number, found);
       },
+      [=](at::check) { on_recheck(self); },
+      [=](at::watch, bool is_listening) { on_listener(self, is_listening); },
       [=](at::update, const std::string& status, const std::string& output) {
         return on_update(self, status, output);
       },
@@ -192,6 +253,8 @@ health_checker_state::handlers(health_checker_ptr self) {
       [=](at::stop) {
         self->state.means->time->cancel(self->state.timer);
         self->state.means->time->cancel(self->state.deadline_timer);
+        if (const auto& listeners = self->state.means->listeners)
+          listeners->unwatch(self->id());
         self->quit();
       },
   };

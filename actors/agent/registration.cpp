@@ -139,6 +139,8 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   if (taken)
     state.core.compare();
   on_change(self);
+  if (!state.first_probes)
+    state.first_probes.emplace();
   return taken.has_value();
 }
 

@@ -99,17 +99,40 @@ struct pending_sync {
   bool is_retry = false;
 };
 
+// The leader takes out a node that leaves, which this would bring back.
+bool would_rejoin(const agent_state& state, const model::command& command) {
+  return state.context->published->shutdown.is_leaving() &&
+         std::holds_alternative<model::catalog_register>(command);
+}
+
+// After so many rejected fences a command goes without one, so that no other
+// writer can keep this node from syncing.
+constexpr int fenced_attempts_max = 4;
+
 void send(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
           const std::function<void(const error&)>& done,
-          const model::stamp& when = {}, const std::string& token = {}) {
-  const auto& command = sync->command;
+          const model::stamp& when = {}, const std::string& token = {},
+          int attempt = 0) {
+  auto command = sync->command;
   auto& context = *self->state.context;
+  if (context.config().server)
+    self->state.fences.set_term(
+        context.published->raft.current_leadership()->in_term);
+  const auto fence = self->state.fences.current();
+  if (attempt < fenced_attempts_max)
+    command.fence = model::encode_fence(fence);
   auto write = admit(command, command_origin::agent, *context.published, when);
   if (write)
     write->credentials = std::make_shared<const agent_credentials>(
         agent_credentials{token, context.agent_token()});
   outcome_handler on_outcome = [=](const model::outcome& outcome) {
     const auto& failure = outcome.failure;
+    if (self->state.fences.on_failure(failure) &&
+        attempt < fenced_attempts_max &&
+        !would_rejoin(self->state, sync->command))
+      return send(self, sync, done, when, token, attempt + 1);
+    if (sync_outcome_of(failure) == sync_outcome::unknown)
+      self->state.fences.on_abandoned(fence);
     if (failure.code == errc::ok) {
       log::info("agent: Synced {}", sync->text);
     } else if (failure.code != errc::denied && !sync->is_fallback) {
@@ -207,12 +230,14 @@ void repair(agent_ptr self) {
     return;
   state.blocked.clear();
   state.sync_error.clear();
-  state.core.resume_statuses([&](const std::string& id) {
+  const agent::check_lookup in_catalog = [&](const std::string& id) {
     return newest->catalog.check(state.node.name, id);
-  });
-  state.core.on_catalog(
-      storage::repairs_of(state.local, state.node, newest->catalog),
-      context.time->now());
+  };
+  state.core.resume_statuses(in_catalog);
+  const auto wrong =
+      storage::repairs_of(state.local, state.node, newest->catalog);
+  hold_unlisted_failures(self, in_catalog);
+  state.core.on_catalog(wrong, context.time->now());
   carry_out(self);
   update_blocked_tag(self);
 }
@@ -297,11 +322,7 @@ void propose(agent_ptr self, const agent::proposal& what) {
       std::visit([](auto& one) { return model::command(one); }, what.command),
       what.text, what.by, what.is_fallback, what.is_retry});
   ++self->state.syncs_in_progress;
-  if (self->state.is_displaced)
-    return finish(self, *sync, sync_outcome::rejected);
-  // The leader takes out a node that leaves, which this would bring back.
-  if (self->state.context->published->shutdown.is_leaving() &&
-      std::holds_alternative<model::catalog_register>(sync->command))
+  if (self->state.is_displaced || would_rejoin(self->state, sync->command))
     return finish(self, *sync, sync_outcome::rejected);
   send_with(self, sync, what.token);
 }

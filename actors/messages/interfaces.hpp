@@ -285,12 +285,15 @@ struct check_report {
   std::string id;
   std::string status;
   std::string output;
+  std::int64_t probe_ns = 0; // how long the probe took
+  bool is_refused = false;   // nothing listens at the target
+  bool is_repeated = false;  // a recheck has changed nothing
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, check_report& x) {
-  auto& [id, status, output] = x;
-  return f(id, status, output);
+  auto& [id, status, output, probe_ns, is_refused, is_repeated] = x;
+  return f(id, status, output, probe_ns, is_refused, is_repeated);
 }
 
 /// Services and checks of the configuration files and, at the start, those that
@@ -385,18 +388,6 @@ using profiler_actor = caf::typed_actor<
     /// Local.
     caf::replies_to<at::call, http::agent::profile>::with<http::rendered_ptr>,
     caf::reacts_to<at::tick>>;
-
-using health_checker_actor = caf::typed_actor<
-    /// Probe now.
-    caf::reacts_to<at::probe>,
-    /// The probe's result: status and output.
-    caf::reacts_to<at::report, std::string, std::string>,
-    /// A client's update of a TTL check: status and output. Answers those that
-    /// the check has now.
-    caf::replies_to<at::update, std::string, std::string>::with<std::string,
-                                                                std::string>,
-    /// A numbered timer: the TTL has run out, or a deregistration is due.
-    caf::reacts_to<at::tick, std::uint64_t>, caf::reacts_to<at::stop>>;
 
 // -- http ---------------------------------------------------------------------
 

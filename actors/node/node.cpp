@@ -204,6 +204,7 @@ void node::parts::equip_agent(agent_context& context) {
                                praetor::io::probe_callback done) {
     return probes->start(wanted, rules, std::move(done));
   };
+  context.listeners = praetor::io::make_kernel_listeners();
   context.certificate_expiry = [this] { return certificates.end_of_files(); };
   context.ca_expiry = [this] { return tls_guard.ca_expiry(); };
   context.report_tls_files = [this](std::int64_t now) {

@@ -198,6 +198,7 @@ curl_socket_t http_transfer::open_socket(const curl_sockaddr& address,
     was_forbidden_ = true;
     return CURL_SOCKET_BAD;
   }
+  note_dial(address.addr);
   return ::socket(address.family, address.socktype | SOCK_CLOEXEC,
                   address.protocol);
 }

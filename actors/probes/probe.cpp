@@ -1,9 +1,25 @@
 #include "actors/probes/probe.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace praetor::io {
+
+std::optional<health::tcp_address> tcp_address_of(const sockaddr& address) {
+  ip_address host;
+  if (address.sa_family == AF_INET) {
+    const auto& v4 = reinterpret_cast<const sockaddr_in&>(address);
+    std::memcpy(host.bytes.data(), &v4.sin_addr, sizeof v4.sin_addr);
+    return health::tcp_address{host, ntohs(v4.sin_port)};
+  }
+  if (address.sa_family != AF_INET6)
+    return std::nullopt;
+  const auto& v6 = reinterpret_cast<const sockaddr_in6&>(address);
+  host.size = ip_address::v6_size;
+  std::memcpy(host.bytes.data(), &v6.sin6_addr, sizeof v6.sin6_addr);
+  return health::tcp_address{host, ntohs(v6.sin6_port)};
+}
 
 probe_run::probe_run(uv_loop_t* loop, span timeout, probe_callback done)
     : loop_(loop), timeout_(timeout), done_(std::move(done)) {
@@ -52,9 +68,19 @@ void probe_run::cancel() {
   end();
 }
 
+// Another port belongs to a redirect.
+void probe_run::note_dial(const sockaddr& address) {
+  constexpr std::size_t addresses_max = 4; // of one host name
+  const auto target = tcp_address_of(address);
+  if (target && dialed_.size() < addresses_max &&
+      (dialed_.empty() || dialed_.front().port == target->port))
+    dialed_.push_back(*target);
+}
+
 void probe_run::finish(health::probe_result found) {
   if (is_over_)
     return;
+  found.dialed = std::move(dialed_);
   auto done = std::exchange(done_, nullptr);
   end();
   if (done)

@@ -25,6 +25,9 @@ namespace praetor::io {
 /// destroy the probe, and whatever else it likes.
 using probe_callback = std::function<void(health::probe_result)>;
 
+/// Nothing for a family other than IPv4 and IPv6.
+std::optional<health::tcp_address> tcp_address_of(const sockaddr& address);
+
 /// Learns what a probe costs. It must not cancel the probe.
 struct probe_observer {
   /// The memory for the target's response has grown. Returning false refuses
@@ -82,6 +85,9 @@ protected:
     return false;
   }
 
+  /// Adds the address to `probe_result::dialed`.
+  void note_dial(const sockaddr& address);
+
   /// Ends with a result. What comes after it is ignored.
   void finish(health::probe_result found);
   /// Critical, for this reason.
@@ -99,6 +105,7 @@ private:
   uv_loop_t* loop_;
   span timeout_;
   probe_callback done_;
+  health::tcp_addresses dialed_;
   uv_timer_t timer_{};
   std::shared_ptr<probe_run> self_;
   std::uint64_t step_began_ = 0; // by `uv_hrtime`; 0 outside a step

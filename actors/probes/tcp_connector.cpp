@@ -114,6 +114,7 @@ void connecting::connect_next() {
       note_failure("dial tcp " + current_name() + ": " + forbidden_target);
       continue;
     }
+    note_dial(reinterpret_cast<const sockaddr&>(address));
     if (only_connects() && accepts_at_once(address))
       return on_connection();
     int error = connect(address);

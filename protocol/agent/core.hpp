@@ -149,6 +149,17 @@ public:
   span resume_ttl(const std::string& id, std::uint64_t wall_ms);
   void save_expiries(waiter whose = 0);
 
+  /// Commands that carry a held check's status wait; see failure_holds.hpp.
+  void set_held(const std::string& id, bool is_held);
+  /// Whether a command with the check's status has failed or is in flight.
+  bool is_unsynced(const model::check& record) const;
+  /// Whether the status is a result, of this run or a saved one.
+  bool has_result(const model::local_check& check) const;
+  /// Whether the check still awaits its status from before a restart.
+  bool is_resuming(const std::string& id) const {
+    return unknown_checks_.contains(id);
+  }
+
   void on_seen(std::uint64_t ticket, result<sight> what);
   /// False if no pause has that ticket.
   bool on_pause_end(std::uint64_t ticket);
@@ -273,6 +284,10 @@ private:
   void verify_later(unsigned comparisons);
   bool end_sync_pause(std::uint64_t ticket);
 
+  // holding.cpp
+  const model::local_check* held_source(const model::local_check& check) const;
+  bool park_if_held(task& work);
+
   // aliases.cpp
   void follow_aliases();
   void repeat_aliases();
@@ -334,6 +349,8 @@ private:
 
   std::set<record_lock> locks_;
   std::map<task_key, failed_task> failed_;
+  /// The held checks, and the tasks that wait for each.
+  std::map<std::string, std::map<task_key, task>> held_;
   /// The tickets of the pauses before retries, by the number of failures.
   std::map<unsigned, std::uint64_t> retry_tickets_;
   std::uint64_t comparison_ticket_ = 0;   // of the pause after a failed one

@@ -21,8 +21,8 @@ constexpr unsigned quick_retries_max = 32;
 // A fallback usually fails because its service was never registered.
 constexpr unsigned fallback_retries_max = 3;
 
-// A server that was paused or cut off may apply an abandoned command after a
-// later one. This many extra comparisons look for that.
+// Servers of earlier releases ignore fences, and may apply an abandoned command
+// after a later one. This many extra comparisons look for that.
 constexpr unsigned verifications_after_doubt = 60;
 
 } // namespace

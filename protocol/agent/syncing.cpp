@@ -257,6 +257,8 @@ void core::send(task work, std::uint64_t first_of_output) {
     settle(work.waiters);
     return;
   }
+  if (park_if_held(work))
+    return;
   const auto blocker = blocker_of(work);
   // A command of this output has the current state of its records.
   if (blocker >= first_of_output &&

@@ -7,6 +7,7 @@
 #include "protocol/base/prng.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
+#include "protocol/health/listeners.hpp"
 #include "protocol/model/definition.hpp"
 
 #include <optional>
@@ -56,7 +57,11 @@ inline constexpr int flap_limit_max = 1000;
 struct probe_result {
   std::string status; // passing, warning or critical
   std::string output;
-  friend bool operator==(const probe_result&, const probe_result&) = default;
+  /// Where the probe tried to connect. It is not part of the verdict.
+  tcp_addresses dialed = {};
+  friend bool operator==(const probe_result& left, const probe_result& right) {
+    return left.status == right.status && left.output == right.output;
+  }
 };
 
 /// A status and an output to report.
@@ -130,6 +135,10 @@ public:
   /// failures on, the check reports a warning.
   std::optional<change> on_result(probe_result found, instant now);
 
+  /// Lets the next success count at once, because the failures were not the
+  /// application's own.
+  void excuse_failures() { successes_ = settings_.success_before_passing; }
+
   /// A client's update of a TTL check. The status is one of the three.
   std::optional<change> on_ttl_update(std::string status, std::string output,
                                       instant now);
@@ -146,6 +155,8 @@ public:
   /// nearest slot. After a prompt first probe the delay is random, so that the
   /// checks spread over their intervals.
   instant next_probe(instant now);
+  /// A check that was registered alone has a phase of its own already.
+  void keep_phase() { needs_new_phase_ = false; }
 
   /// Whether the check has been critical for longer than deregister_after. Only
   /// reported states count, not the initial one.

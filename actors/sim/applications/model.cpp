@@ -117,10 +117,7 @@ world_model::check_change(const stored_data& before,
       return finding{"a floor lets the last instance go", describe(key)};
     if (running->second.has_always_passed || running->second.failed_for_outage)
       return finding{"the check of a working instance became critical",
-                     describe(key),
-                     running->second.failed_for_outage ? "outage_echo"
-                     : running->second.is_new          ? "reordered_sync"
-                                                       : ""};
+                     describe(key)};
   }
   return std::nullopt;
 }

@@ -33,8 +33,6 @@ struct process {
   std::string token = {};         // of its last acknowledged registration
   /// A restore has since given the catalog a tag, which overrides this one.
   bool has_restored_tag = false;
-  /// Its first registration, with the initial status, may still be under way.
-  bool is_new = true;
 };
 
 struct host_condition {

@@ -8,8 +8,6 @@ namespace praetor::actors::sim {
 
 std::span<const known_failure> known_failures() {
   static constexpr known_failure failures[] = {
-      {"reordered_sync", "an abandoned registration undoes a later result"},
-      {"outage_echo", "a failure caused by an outage is published after it"},
       {"bad_definition", "one bad definition affects a host's other files"},
   };
   return failures;

@@ -1,5 +1,7 @@
 #include "actors/sim/applications/teams.hpp"
 
+#include "protocol/health/wording.hpp"
+
 #include <fmt/core.h>
 
 namespace praetor::actors::sim::apps {
@@ -7,7 +9,46 @@ namespace {
 
 constexpr span heartbeat_interval = 4s;
 constexpr span sync_time_max = 5s; // while the host's other writes succeed
-constexpr span command_delay_max = 1min; // through outages and paused servers
+constexpr span crash_notice_max = 100ms;
+constexpr std::uint16_t web_port = 80;
+
+health::tcp_address web_address(std::string_view host) {
+  return {parse_ip_address(host).value_or(ip_address()), web_port};
+}
+
+class model_listeners final : public praetor::io::listener_source {
+public:
+  model_listeners(const world_model& model, std::size_t host)
+      : model_(model), host_(host) {}
+
+  std::optional<ip_address>
+  local_address(const health::tcp_address& target) override {
+    return target.host;
+  }
+  result<praetor::io::listener_list> list() override {
+    praetor::io::listener_list found;
+    for (const auto& [key, running] : model_.processes)
+      if (key.first == host_ && running.is_healthy && running.service == web)
+        found.listeners.push_back(web_address(running.address));
+    return found;
+  }
+
+private:
+  const world_model& model_;
+  std::size_t host_;
+};
+
+health::probe_result result_of(const model::check_definition& check,
+                               bool passes) {
+  health::probe_result found{passes ? "passing" : "critical",
+                             passes ? "up" : "down"};
+  if (check.service_id.empty() || check.tcp.empty())
+    return found;
+  found.dialed = {web_address(check.tcp.substr(0, check.tcp.find(':')))};
+  if (!passes)
+    found.output = health::dial_error(check.tcp, ECONNREFUSED);
+  return found;
+}
 
 std::string registration_of(const std::string& id, const process& running) {
   auto rest =
@@ -31,14 +72,17 @@ std::string registration_of(const std::string& id, const process& running) {
 teams::teams(site& where) : site_(where) {
   site_.cluster.member_rules().equip = [this](std::size_t host,
                                               agent_context& context) {
+    std::erase_if(last_probes_,
+                  [host](auto& entry) { return entry.first.first == host; });
+    context.listeners = std::make_shared<model_listeners>(site_.model, host);
     context.start_probe = [this,
                            host](const model::check_definition& check,
                                  const health::settings&,
                                  const praetor::io::probe_callback& done) {
-      probe(host, check, [this, host, done](bool passes) {
-        site_.cluster.net().at_server(host, site_.now() + 2ms, [done, passes] {
-          done({passes ? "passing" : "critical", passes ? "up" : "down"});
-        });
+      probe(host, check, [this, host, check, done](bool passes) {
+        site_.cluster.net().at_server(
+            host, site_.now() + 2ms,
+            [done, found = result_of(check, passes)] { done(found); });
       });
       return praetor::io::probe();
     };
@@ -53,7 +97,10 @@ void teams::probe(std::size_t host, const model::check_definition& check,
   }
   auto& running = site_.model.processes.at({host, check.service_id});
   if (running.service != shop) {
-    done(running.is_healthy && check.tcp == running.address + ":80");
+    const bool is_current = check.tcp == running.address + ":80";
+    if (is_current)
+      note_probe({host, check.service_id}, running.is_healthy);
+    done(running.is_healthy && is_current);
     return;
   }
   send_http(site_.cluster, host,
@@ -64,6 +111,36 @@ void teams::probe(std::size_t host, const model::check_definition& check,
               running.failed_for_outage = !passes && !site_.cluster.leader();
               done(passes);
             });
+}
+
+void teams::note_probe(const instance_key& key, bool passes) {
+  if (auto last = last_probes_.find(key);
+      last != last_probes_.end() &&
+      site_.model.processes.at(key).has_always_passed &&
+      site_.now() - last->second.time < health::interval_min - 100ms)
+    site_.note("early probes",
+               {"a healthy instance gets an additional probe", describe(key)});
+  last_probes_[key] = {site_.now(), passes};
+}
+
+// Call this when a process stops. One that had only just started may never have
+// been among the listeners that the agent saw.
+void teams::expect_early_probe(const instance_key& key) {
+  auto is_running = [this, host = key.first] {
+    auto& agent = site_.cluster.agent_at(host);
+    return agent.is_up() && !agent.is_paused();
+  };
+  auto last = last_probes_.find(key);
+  if (last == last_probes_.end() || !last->second.has_passed || !is_running() ||
+      site_.now() - last->second.time < crash_notice_max)
+    return;
+  site_.cluster.time.after(crash_notice_max, [=, this, then = site_.now()] {
+    const auto& running = site_.model.processes.at(key);
+    auto latest = last_probes_.find(key);
+    if (is_running() && running.is_registered && !running.is_healthy &&
+        latest != last_probes_.end() && latest->second.time < then)
+      site_.note("early probes", {"a crash causes no probe", describe(key)});
+  });
 }
 
 void teams::call(const instance_key& key, agent_call request) {
@@ -117,10 +194,6 @@ instance_key teams::launch(const std::string& service, std::size_t host) {
   if (service == job)
     write_files(host);
   set_health(key, true);
-  if (service == job)
-    site_.cluster.time.after(command_delay_max, [this, key] {
-      site_.model.processes.at(key).is_new = false;
-    });
   return key;
 }
 
@@ -133,8 +206,6 @@ void teams::announce(const instance_key& key) {
     running.has_restored_tag = restores != site_.past.restores;
     if (!listed.contains(key))
       expect_sync(key, site_.now());
-    site_.cluster.time.after(listed.contains(key) ? 1s : command_delay_max,
-                             [&running] { running.is_new = false; });
   };
   call(key, {"service/register", registration_of(key.second, running),
              account::deployer, on_success});
@@ -167,6 +238,10 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
 // A process that starts registers itself.
 void teams::set_health(const instance_key& key, bool is_healthy) {
   auto& running = site_.model.processes.at(key);
+  if (!is_healthy)
+    expect_early_probe(key);
+  else if (!running.is_healthy)
+    last_probes_.erase(key);
   running.is_healthy = is_healthy;
   running.has_always_passed = running.has_always_passed && is_healthy;
   if (running.service == job) {
@@ -196,6 +271,7 @@ void teams::set_maintenance(const instance_key& key, bool is_on) {
 void teams::retire(const instance_key& key, bool deregisters) {
   auto& running = site_.model.processes.at(key);
   retired_.insert(key);
+  expect_early_probe(key);
   running.is_healthy = running.has_always_passed = false;
   running.is_registered = !deregisters;
   if (running.service == job)

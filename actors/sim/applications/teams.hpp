@@ -38,6 +38,8 @@ private:
   // teams.cpp
   void probe(std::size_t host, const model::check_definition& check,
              const std::function<void(bool)>& done);
+  void note_probe(const instance_key& key, bool passes);
+  void expect_early_probe(const instance_key& key);
   void call(const instance_key& key, agent_call request);
   void send_next(const instance_key& key);
   std::string new_address();
@@ -70,6 +72,12 @@ private:
   /// empty ID is the host's operator.
   std::map<instance_key, std::deque<agent_call>> calls_;
   std::set<instance_key> retired_;
+  /// The last probe of each `web` since its process and its agent started.
+  struct probe_record {
+    instant time;
+    bool has_passed = false;
+  };
+  std::map<instance_key, probe_record> last_probes_;
 };
 
 } // namespace praetor::actors::sim::apps

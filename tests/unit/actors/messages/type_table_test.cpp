@@ -1,5 +1,6 @@
 #include "actors/messages/type_table.hpp"
 
+#include "actors/agent/health_checker.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "tests/support/actor_world.hpp"
 #include "tests/support/wire_config.hpp"

@@ -1,0 +1,170 @@
+#include "protocol/agent/failure_holds.hpp"
+
+#include "protocol/model/records.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace praetor::agent {
+namespace {
+
+// The time to recover from an event whose length is unknown, such as a restore.
+constexpr span recovery_time_min = std::chrono::seconds(1);
+// A slower test has probably waited for an election.
+constexpr span prompt_leader_test = std::chrono::milliseconds(50);
+// By then the agent has found another server, or knows of the outage.
+constexpr span leader_test_patience = std::chrono::seconds(4);
+// Reports outside this range are no heartbeats, or not worth waiting for.
+constexpr span heartbeat_gap_min = std::chrono::milliseconds(200);
+constexpr span heartbeat_gap_max = std::chrono::seconds(30);
+constexpr int heartbeat_repetitions_min = 2;
+
+} // namespace
+
+// The usual wait for the first leader is no outage.
+failure_holds::failure_holds(bool is_client, instant now)
+    : is_client_(is_client), outage_start_(now + recovery_time_max) {}
+
+bool failure_holds::on_leader(bool has_leader, instant now) {
+  if (has_leader) {
+    const auto start = std::exchange(outage_start_, std::nullopt);
+    if (start)
+      recovered_at_ = now + std::clamp(now - *start, span{}, recovery_time_max);
+    return start.has_value();
+  }
+  if (!outage_start_)
+    outage_start_ = is_client_ ? now - recovery_time_max : now;
+  // Nothing is sent without a leader, and no client should wait for a hold.
+  for (const auto& [id, entry] : std::exchange(holds_, {}))
+    output_.changes.emplace_back(id, false);
+  return false;
+}
+
+void failure_holds::begin(const std::string& id, hold entry) {
+  if (holds_.insert_or_assign(id, entry).second)
+    output_.changes.emplace_back(id, true);
+  wake_at(entry.deadline);
+}
+
+void failure_holds::release(const std::string& id) {
+  if (holds_.erase(id) > 0)
+    output_.changes.emplace_back(id, false);
+}
+
+void failure_holds::forget(const std::string& id) {
+  heartbeats_.erase(id);
+  release(id);
+}
+
+void failure_holds::recheck_until(const std::string& id, instant trusted_from,
+                                  instant now) {
+  trusted_from = std::max(trusted_from, recovered_at_);
+  begin(id, {trusted_from + recheck_patience, now, trusted_from});
+  output_.rechecks.push_back(id);
+}
+
+void failure_holds::recheck(const std::string& id, instant now) {
+  if (!outage_start_ && !holds_.contains(id))
+    recheck_until(id, now + recovery_time_min, now);
+}
+
+void failure_holds::on_probe(const std::string& id, probe_outcome outcome,
+                             instant now) {
+  if (auto found = holds_.find(id); found != holds_.end()) {
+    auto& entry = found->second;
+    if (outcome.is_passing ||
+        outcome.began >=
+            (outcome.is_refused ? entry.since : entry.trusted_from)) {
+      release(id);
+    } else if (!entry.is_testing_leader) {
+      entry.next_probe =
+          std::clamp(entry.trusted_from, now, now + recheck_interval);
+      wake_at(entry.next_probe);
+    }
+    return;
+  }
+  if (!outcome.is_worse || outcome.is_refused || outage_start_)
+    return;
+  if (outcome.began < recovered_at_) {
+    recheck_until(id, now, now);
+  } else if (is_client_) {
+    begin(id, {.deadline = now + leader_test_patience,
+               .since = now,
+               .is_testing_leader = true});
+    output_.leader_tests.push_back(id);
+  }
+}
+
+void failure_holds::on_leader_test(const std::string& id, instant sent_at,
+                                   instant now) {
+  auto found = holds_.find(id);
+  if (found == holds_.end() || !found->second.is_testing_leader ||
+      sent_at < found->second.since)
+    return;
+  if (now - sent_at <= prompt_leader_test)
+    release(id);
+  else
+    recheck_until(id, now + std::min(now - sent_at, recovery_time_min), now);
+}
+
+// A program that reports only changes will not take its failure back.
+void failure_holds::await_heartbeat(const std::string& id, instant now) {
+  auto found = heartbeats_.find(id);
+  if (found == heartbeats_.end() || outage_start_)
+    return;
+  const auto& [last, gap, previous_gap, repetitions] = found->second;
+  const auto period = std::max(gap, previous_gap);
+  const auto overdue = last + period + (period / 4) + recheck_interval;
+  if (repetitions >= heartbeat_repetitions_min && period >= heartbeat_gap_min &&
+      period <= heartbeat_gap_max && overdue > now)
+    begin(id, {overdue});
+}
+
+void failure_holds::on_heartbeat(const std::string& id,
+                                 const std::string& before,
+                                 const std::string& status, instant now) {
+  auto [found, is_first] = heartbeats_.try_emplace(id, heartbeat{now});
+  auto& beat = found->second;
+  beat.previous_gap = std::exchange(beat.gap, now - beat.last);
+  beat.last = now;
+  if (!is_first && status == before &&
+      beat.repetitions < heartbeat_repetitions_min)
+    ++beat.repetitions;
+  if (status == model::check_status::passing || now >= recovered_at_)
+    release(id);
+  else if (before == model::check_status::passing || holds_.contains(id))
+    await_heartbeat(id, now);
+}
+
+void failure_holds::on_timer(instant now) {
+  timer_ = instant::max();
+  for (auto next = holds_.begin(); next != holds_.end();) {
+    auto& [id, entry] = *next++;
+    if (now >= entry.deadline) {
+      release(std::string(id));
+      continue;
+    }
+    if (now >= entry.next_probe) {
+      entry.next_probe = instant::max();
+      output_.rechecks.push_back(id);
+    }
+    wake_at(std::min(entry.deadline, entry.next_probe));
+  }
+}
+
+void failure_holds::wake_at(instant time) {
+  is_timer_new_ = is_timer_new_ || time < timer_;
+  timer_ = std::min(timer_, time);
+}
+
+std::optional<instant> failure_holds::take_timer() {
+  if (!std::exchange(is_timer_new_, false))
+    return std::nullopt;
+  return timer_;
+}
+
+hold_output failure_holds::take_output() {
+  return std::exchange(output_, {});
+}
+
+} // namespace praetor::agent
