@@ -6,6 +6,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/consul_probe.hpp"
+#include "actors/gossip/member_tags.hpp"
 #include "actors/gossip/prober_health.hpp"
 #include "actors/gossip/prober_log.hpp"
 #include "protocol/gossip/codec.hpp"
@@ -58,6 +59,8 @@ void on_event(gossip_prober_ptr self, gossip::event& what) {
     log_member_change(state, *change);
     state.roles.observe(*change);
     state.roles.correct(change->who);
+    if (!gossip::is_present(change->who) && is_server(change->who))
+      state.isolation.on_server_failure();
   }
   for (auto& one : state.listeners)
     self->send(one, at::report::value, pool_event{state.pool, what});
@@ -134,6 +137,7 @@ void on_datagram(gossip_prober_ptr self, const gossip_datagram& came) {
   if (!plain)
     return refuse(state, came.from, "a packet");
   state.metrics.count("memberlist.udp.received", plain->size());
+  state.isolation.on_contact();
   state.core->handle(*plain, came.from, state.time->now());
   perform(self);
 }
@@ -306,6 +310,7 @@ void on_answer(gossip_prober_ptr self, const gossip_answer& came) {
                                       "failed to decrypt the response: none of "
                                       "the installed gossip keys matches"};
   }
+  note_stream_result(state, std::get_if<gossip::exchange_failure>(&what));
   state.core->on_answer(came.which, what, state.time->now());
   perform(self);
 }

@@ -8,6 +8,7 @@
 #include "actors/messages/gossip_port.hpp"
 #include "actors/runtime/loop.hpp"
 #include "protocol/gossip/core.hpp"
+#include "protocol/gossip/isolation.hpp"
 
 namespace praetor::actors {
 
@@ -41,6 +42,8 @@ struct gossip_prober_parts {
   /// The keys come from the servers, and members cannot change or read them.
   bool has_managed_keys = false;
   server_roles roles;
+  /// Receives the result of `isolation`. Null on servers.
+  std::shared_ptr<std::atomic<instant>> cut_off_at;
 };
 
 /// State of one prober.
@@ -75,6 +78,7 @@ struct gossip_prober_state : gossip_prober_parts {
   report_receiver_actor report_receiver; // null on client agents
   std::size_t pending_reports = 0;       // at that receiver
   gossip::counters judged;               // by `report_pool_health`
+  gossip::isolation isolation;
   gossip::ticket next_key_ticket = key_tickets_begin;
   std::map<std::uint64_t, joining> joins;
   std::map<gossip::ticket, std::uint64_t> join_of;

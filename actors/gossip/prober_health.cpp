@@ -1,8 +1,10 @@
 #include "actors/gossip/prober_health.hpp"
 
 #include "actors/base/symptoms.hpp"
+#include "actors/gossip/member_tags.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/base/error_hints.hpp"
 #include "protocol/health/agent_report.hpp"
 #include "protocol/health/links.hpp"
 
@@ -41,6 +43,28 @@ constexpr job_kind gossip_key_job{
     .grace = std::chrono::seconds(3),
     .expiry = std::chrono::seconds(40),
     .must_recur = true};
+
+void judge_isolation(gossip_prober_state& state,
+                     const gossip::probe_result& probe) {
+  const auto& pool = *state.core;
+  const bool is_answered =
+      pool.counted().probes_answered > state.judged.probes_answered;
+  if (const auto* target = pool.find(probe.target);
+      target && is_server(*target)) {
+    if (is_answered)
+      state.isolation.on_server_ack(!probe.round_trip);
+    else
+      state.isolation.on_server_failure();
+  }
+  auto is_other_client = [&](const auto& entry) {
+    return gossip::is_present(entry.second) && !is_server(entry.second) &&
+           entry.first != pool.self().name;
+  };
+  if (!is_answered)
+    state.isolation.on_failed_probe(
+        std::ranges::any_of(pool.members(), is_other_client),
+        state.time->now());
+}
 
 } // namespace
 
@@ -92,9 +116,24 @@ bool receive_health_report(gossip_prober_ptr self, const gossip_call& call,
   return true;
 }
 
+void note_stream_result(gossip_prober_state& state,
+                        const gossip::exchange_failure* failure) {
+  if (failure == nullptr)
+    state.isolation.on_contact();
+  else if (failure->refused)
+    state.isolation.on_refused_connection();
+  else if (is_network_unreachable(failure->text))
+    state.isolation.on_missing_route(state.time->now());
+}
+
 void report_pool_health(gossip_prober_state& state) {
-  if (auto probe = state.core->take_probe_result();
-      probe && state.pool == lan_pool &&
+  const auto probe = state.core->take_probe_result();
+  if (state.cut_off_at) {
+    if (probe)
+      judge_isolation(state, *probe);
+    *state.cut_off_at = state.isolation.cut_off_at();
+  }
+  if (probe && state.pool == lan_pool &&
       probe->round_trip.value_or(span::max()) > health::slow_round_trip)
     symptoms::note_link(probe->target, probe->round_trip
                                            ? health::link_fault::slow

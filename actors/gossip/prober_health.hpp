@@ -15,6 +15,9 @@ bool finish_health_report(gossip_prober_state& state,
 bool receive_health_report(gossip_prober_ptr self, const gossip_call& call,
                            const std::string& plain);
 
+/// `failure` is null if the member has responded.
+void note_stream_result(gossip_prober_state& state,
+                        const gossip::exchange_failure* failure);
 void report_pool_health(gossip_prober_state& state);
 void report_undecryptable(const gossip::endpoint& sender);
 

@@ -6,6 +6,7 @@
 // sets the flags. gossip/service.cpp sets the initial values at startup.
 
 #include "actors/base/shared_cell.hpp"
+#include "protocol/base/time.hpp"
 #include "protocol/gossip/features.hpp"
 
 #include <atomic>
@@ -72,6 +73,8 @@ public:
 
   /// The size of the LAN pool as of the last anti-entropy run.
   mutable std::atomic<std::size_t> lan_members{1};
+  /// The LAN prober publishes the result of `gossip::isolation`.
+  std::atomic<instant> cut_off_at{instant::max()};
 
 private:
   shared_cell<std::vector<std::string>> datacenters_{

@@ -14,5 +14,6 @@ std::string denied_accessor(std::string_view text);
 bool is_host_revoked(std::string_view text);
 /// For the error of a connection.
 bool mentions_tls(std::string_view text);
+bool is_network_unreachable(std::string_view text);
 
 } // namespace praetor

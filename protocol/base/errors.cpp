@@ -208,6 +208,10 @@ bool is_host_revoked(std::string_view text) {
   return text.starts_with("this host was revoked");
 }
 
+bool is_network_unreachable(std::string_view text) {
+  return text.ends_with("network is unreachable");
+}
+
 bool mentions_tls(std::string_view text) {
   for (const auto* word : {"tls: ", " TLS", "during the handshake"})
     if (text.find(word) != std::string_view::npos)
