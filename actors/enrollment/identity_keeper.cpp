@@ -121,8 +121,10 @@ void fail_refresh(identity_keeper_ptr self, const error& cause) {
               state.attempt.server, cause.text,
               cause.code == errc::denied ? "" : identity_job.advice);
   state.shared->jobs.fail(identity_job, state.core.problem());
-  if (is_host_revoked(cause.text))
+  if (is_host_revoked(cause.text)) {
     state.shared->jobs.fail(revoked_job, cause.text);
+    state.shared->enrollment.is_revoked = true;
+  }
 }
 
 void take_certificate(identity_keeper_state& state,
@@ -162,6 +164,7 @@ void finish_refresh(identity_keeper_ptr self, bool is_outdated) {
   if (state.core.problem().empty()) {
     state.shared->jobs.succeed(identity_job);
     state.shared->jobs.forget(revoked_job);
+    state.shared->enrollment.is_revoked = false;
   }
 }
 

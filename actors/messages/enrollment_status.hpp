@@ -16,6 +16,8 @@ struct enrollment_status {
   /// The gossip addresses of the servers. `identity_keeper` writes them.
   shared_cell<std::vector<std::string>> servers{
       std::make_shared<const std::vector<std::string>>()};
+  /// A server has said that this host was revoked. `identity_keeper` writes it.
+  std::atomic<bool> is_revoked{false};
   /// The result of `model::clock_witnesses`. `enrollment_server` writes it.
   std::atomic<wall_ns> witnessed_time{0};
 };

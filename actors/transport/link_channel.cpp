@@ -362,12 +362,17 @@ void channel::on_lost(const std::string& why, error_cause cause) {
   // While TLS is rolled out, a server may require it or lack a certificate.
   if (has_failed_handshake && is_tls_optional())
     prefers_tls_ = !prefers_tls_;
+  // A single rejection looks like a crash during the handshake.
+  const bool is_rejected = socket_ && socket_->was_rejected();
+  const bool is_refusal =
+      std::exchange(was_rejected_, is_rejected) && is_rejected;
   rest(has_failed_handshake);
   now_ = phase::resting;
   lookup_.cancel();
   socket_ = nullptr;
   replaced_.reset();
-  core_->failures.set(address_, fail(errc::io, why, cause));
+  core_->failures.set(address_,
+                      fail(is_refusal ? errc::denied : errc::io, why, cause));
   fail_all(box_.shut(), why);
   tell_failure(was_up ? "connection lost" : "failed to connect", why);
 }

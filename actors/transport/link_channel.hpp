@@ -74,6 +74,7 @@ private:
   std::uint64_t attempts_ = 0;
   std::string gateway_;                   // of the latest attempt
   std::set<std::string> tried_gateways_;  // in this round of attempts
+  bool was_rejected_ = false;             // in the previous attempt
   std::set<std::string> logged_failures_; // since the last success
   std::string host_;
   bool prefers_tls_ = false;

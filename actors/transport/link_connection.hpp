@@ -232,6 +232,8 @@ public:
   bool is_verified_server() const {
     return is_verified_ && kind_ == peer_kind::server;
   }
+  /// For a closed connection: whether a verified peer has rejected us.
+  bool was_rejected() const;
   bool is_dialled() const { return dialled_; }
   bool is_stranger() const { return kind_ == peer_kind::stranger; }
   bool peer_takes_parts() const { return peer_takes_parts_; }
@@ -324,6 +326,7 @@ private:
   bool has_tls_reply_ = false; // we have responded to the peer's TLS hello
   bool prefers_tls_ = false;
   bool is_verified_ = false;    // the handshake checked certificates
+  bool trusts_peer_ = false;    // and accepted the peer's
   bool must_reconnect_ = false; // on the server's request
   bool peer_takes_parts_ = false;
   bool sent_rest_ = false;  // as our latest frame

@@ -147,7 +147,16 @@ status connection::check_peer() {
     return fail(errc::denied,
                 "tls: the peer did not present a server certificate, which "
                 "verify_server_hostname requires");
+  trusts_peer_ = is_verified_;
   return {};
+}
+
+// In TLS 1.3 a server checks our certificate after our handshake has ended, and
+// then closes instead of sending its hello. An overloaded one closes later.
+bool connection::was_rejected() const {
+  return trusts_peer_ && !greeted_ && hello_.empty() &&
+         link_clock() - born_ <
+             core_->settings.limits.connected_attempt_max / 2;
 }
 
 status connection::on_secure() {

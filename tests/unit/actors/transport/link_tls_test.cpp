@@ -1,5 +1,6 @@
 #include "actors/transport/link_tls.hpp"
 
+#include "actors/transport/refusal.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "tests/support/certificates.hpp"
@@ -74,6 +75,11 @@ struct secure_world {
     return made;
   }
 
+  static bool is_refused(tests::world_node& from, tests::world_node& to) {
+    auto failure = from.carrier->last_failure(to.address());
+    return failure && is_refusal_by_own_cluster(*failure);
+  }
+
   static tests::answer call(tests::world_node& from, tests::world_node& to,
                             std::string text = "you",
                             caf::atom_value name = by_name,
@@ -116,6 +122,7 @@ TEST_CASE_FIXTURE(secure_world, "a certificate of another authority is refused "
   auto two = start(other.tls("server.dc1.consul", other.strict));
   CHECK(call(*one, *two).why == caf::sec::cannot_connect_to_node);
   CHECK(call(*two, *one).why == caf::sec::cannot_connect_to_node);
+  CHECK_FALSE(is_refused(*one, *two));
 }
 
 TEST_CASE_FIXTURE(secure_world, "only servers are dialled and reach what is "
@@ -285,7 +292,8 @@ TEST_CASE_FIXTURE(secure_world,
   auto other = start(tls("client.dc1.consul", strict));
   auto await_rejection = [&](tests::world_node& peer) {
     auto end = steady_now() + tests::deadline;
-    while (call(peer, *server).why != caf::sec::cannot_connect_to_node)
+    while (call(peer, *server).why != caf::sec::cannot_connect_to_node ||
+           !is_refused(peer, *server))
       REQUIRE(bool(steady_now() < end));
   };
   REQUIRE(call(*host, *server).text);

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""Client agents that have lost their servers although those still run."""
+
+import signal
+
+from enrolled import FAST, Host
+from networks import NetworkNode
+from node import equal, main, resolve, test, until
+from pods import Pod, ip
+
+NAME = "consul.service.consul"
+SERVFAIL = 2
+
+
+def attach(pod, host, device, network):
+    """Gives the pod a direct link to the host, which gets address 1."""
+    with pod.entered():
+        ip(
+            f"link add direct type veth peer name {device} netns {host.path}",
+            f"address add {network}.2/24 dev direct",
+            "link set direct up",
+        )
+    with host.entered():
+        ip(f"link set {device} up")
+
+    def look_up():
+        with pod.entered():
+            return resolve(f"{network}.1", NAME).code
+
+    return look_up
+
+
+@test("a cut-off agent answers only the lookups of its own host", extended=True)
+def cut_off(binary, home):
+    def start(number, *flags):
+        pod = Pod(number)
+        flags += (f"-node=n{number}", "-retry-join=10.99.0.2")
+        config = FAST | {"addresses": {"dns": "0.0.0.0"}}
+        node = NetworkNode(
+            pod, binary, *flags, config=config, data_dir=home / str(number)
+        )
+        node.address = pod.address
+        return node.start()
+
+    server, agent, _ = start(2, "-server", "-bootstrap"), start(3), start(4)
+    remote = attach(Pod(5), agent.network, "eth1", "10.98.0")
+    container = attach(Pod(6), agent.network, "veth0", "10.97.0")
+    with agent.network.entered():
+        ip(
+            "address add 10.98.0.1/24 dev eth1",
+            "link add docker0 up type bridge",
+            "link set veth0 master docker0",
+            "address add 10.97.0.1/24 dev docker0",
+        )
+
+    def until_connected():
+        until(
+            "a server", lambda: agent.http("PUT", "/v1/kv/a").status == 200, 60
+        )
+        until(
+            "all members", lambda: agent.cli("members").out.count("alive") == 3
+        )
+        until("an answer", lambda: remote() == 0)
+
+    def check_defers():
+        until("a failure for another host", lambda: remote() == SERVFAIL, 60)
+        equal((agent.dns(NAME).code, container()), (0, 0), "its own host")
+
+    until_connected()
+    with server.network.entered():
+        ip(f"route add blackhole {agent.address}")
+        check_defers()
+        ip(f"route del blackhole {agent.address}")
+    until_connected()
+    server.send(signal.SIGSTOP)
+    until("a failed server", lambda: "failed" in agent.cli("members").out, 60)
+    until("a saved answer for another host", lambda: remote() == 0)
+    ip("link set pod3 nomaster")
+    check_defers()
+
+
+@test("a revoked host stops answering from its copy")
+def revoked(binary):
+    server = Host(binary, "s1").start()
+    host = server.add("web", performance={"rpc_hold_timeout": "500ms"})
+    until("an answer", lambda: host.dns(NAME).data("A"))
+    host.restart()  # which saves the copy
+    until("an answer", lambda: host.dns(NAME).data("A"))
+    server.as_owner("cluster", "revoke", "web").ok()
+    host.until_log("this host was revoked")
+    until("a failure", lambda: host.dns(NAME).code == SERVFAIL)
+    server.kill()
+    host.until_log("EventMemberFailed: s1", 60)
+    equal(host.dns(NAME).code, SERVFAIL, "without servers")
+    host.stop()
+    host.launch().until_log("no server responds")
+    equal(host.dns(NAME).code, SERVFAIL, "after a restart")
+
+
+if __name__ == "__main__":
+    main()
