@@ -161,6 +161,17 @@ access_control::grant_of(const std::string& secret,
   return grant;
 }
 
+modify_index access_control::edit_index(const std::string& secret,
+                                        const storage::state& state) {
+  const auto* entry = find(secret);
+  if (!entry || entry->version != acl_version(state))
+    entry = is_known_here(secret) && rights_of(secret, state) ? find(secret)
+                                                              : nullptr;
+  return entry ? std::min(entry->records.edit_index(state.acl),
+                          storage::newest_index(state))
+               : 0;
+}
+
 std::string access_control::accessor_of(const std::string& secret,
                                         const storage::state& state) const {
   return identify(secret, state).first;

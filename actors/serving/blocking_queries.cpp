@@ -88,10 +88,6 @@ client_id watching_client(const http::read_action& read,
                 : client_id{};
 }
 
-const storage::topic_indexes& topics_of(blocking_queries_ptr self) {
-  return self->state.readers->source().state.topics;
-}
-
 // Shortens the wait of a client that lacks only the latest index.
 void schedule_trigger(blocking_queries_ptr self, std::uint64_t ticket,
                       watcher& waiting) {
@@ -123,7 +119,7 @@ std::size_t known_hash(blocking_queries_ptr self, group& waiting,
     return 0;
   auto response = readers.answer(read, current, [&] { return waiting.client; });
   auto newest = readers.newest();
-  auto changed = topics_of(self).last_change(*newest, read.query);
+  auto changed = readers.last_change(read, *newest);
   return changed <= read.options.index ? waiting.hasher.hash(response) : 0;
 }
 
@@ -159,7 +155,7 @@ void begin_telling(blocking_queries_ptr self, group* one, state_ptr at) {
     one->index =
         std::max(one->index, storage::journal_index(*at, query, one->searched));
   else
-    one->index = topics_of(self).last_change(*at, query);
+    one->index = self->state.readers->last_change(*one->asked, *at);
   if (query.kind == model::query_kind::catalog_services)
     one->reported = storage::index_of(*at, query);
   one->searched = storage::newest_index(*at);
@@ -272,6 +268,10 @@ void find_touched(blocking_queries_ptr self) {
     if (!one)
       return state.changes.pop_front();
     news.next = one->serial + 1;
+    if (news.edited_after &&
+        state.readers->permission_index(*one->asked, *news.state) <=
+            *news.edited_after)
+      continue;
     if (one->at)
       one->newer = news.state; // after what they are being told
     else
@@ -326,6 +326,7 @@ void on_state_update(blocking_queries_ptr self, const state_update& note) {
     return on_idle_update(self);
   if (note.state->migration)
     expire_moved_queries(self, note);
+  state.note_edited_permissions(note.state);
   change news{note.state, {}, 0};
   auto look_at = [&](const group_index& index, const std::string& key) {
     if (index.contains(key))
@@ -344,7 +345,7 @@ void on_state_update(blocking_queries_ptr self, const state_update& note) {
   if (note.changes->everything)
     news.places = {{nullptr, ""}};
   if (news.places.empty())
-    return;
+    return tell_soon(self);
   // Keys of one transaction share prefixes.
   std::sort(news.places.begin(), news.places.end());
   auto same = std::unique(news.places.begin(), news.places.end());
@@ -365,11 +366,13 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   auto& wanted = *asked.asked;
   auto newest = state.readers->newest();
   // The state may have moved on since the session looked at it.
-  if (topics_of(self).last_change(*newest, wanted.query) >
-          wanted.options.index ||
+  if (state.readers->last_change(wanted, *newest) > wanted.options.index ||
       is_read_from_consul(*newest, wanted.query))
     return tell(self, asked.who, asked.number, asked.asked,
                 watching_client(wanted, asked.client));
+  if (state.groups.empty() &&
+      state.checked_acl.changed() != newest->acl.changed())
+    state.checked_acl = newest->acl;
   auto& slot = state.groups[wanted.cache_key];
   if (!slot) {
     slot = std::make_unique<group>();

@@ -68,6 +68,8 @@ struct blocking_queries_state {
     /// Indexes and keys of these groups; a null index means all groups.
     std::vector<std::pair<const group_index*, std::string>> places;
     std::uint64_t next = 0; // the serial of the next group, or less
+    /// If set, it touches only the tokens that were edited after this index.
+    std::optional<modify_index> edited_after = {};
   };
 
   response_cache* readers = nullptr;
@@ -90,9 +92,11 @@ struct blocking_queries_state {
   group_index by_prefix;
   std::map<std::size_t, std::size_t> prefix_lengths; // length -> how many
   group_index by_topic;
+  storage::acl_table checked_acl; // by `note_edited_permissions`
 
   void link(group* waiting);
   void unlink(group* waiting);
+  void note_edited_permissions(const state_ptr& published);
 };
 
 using blocking_queries_ptr =

@@ -36,6 +36,16 @@ void blocking_queries_state::link(group* waiting) {
   }
 }
 
+// Logins are frequent and edits are rare, so only edits visit all groups.
+void blocking_queries_state::note_edited_permissions(
+    const state_ptr& published) {
+  if (published->acl.changed() == checked_acl.changed())
+    return;
+  if (storage::has_edited_permissions(checked_acl, published->acl))
+    changes.push_back({published, {{nullptr, ""}}, 0, checked_acl.changed()});
+  checked_acl = published->acl;
+}
+
 void blocking_queries_state::unlink(group* waiting) {
   everybody.erase(waiting);
   auto& interest = waiting->interest;

@@ -28,11 +28,12 @@ def count_waiting(server):
                if gauge["Name"].endswith("rpc.queries_blocking"))
 
 
-def start(binary, home, config=None):
+def start(binary, home, config=None, agent_binary=None):
     server = Node(binary, "-server", "-bootstrap", "-node=s", config=config,
                   data_dir=home / "s").start()
-    agent = Node(binary, "-node=a", f"-retry-join={server.address}",
-                 config=config, data_dir=home / "a").start()
+    agent = Node(agent_binary or binary, "-node=a",
+                 f"-retry-join={server.address}", config=config,
+                 data_dir=home / "a").start()
     until("the token exists",
           lambda: server.http("GET", "/v1/catalog/nodes").status == 200)
     for name in "sa":
@@ -252,6 +253,52 @@ def hidden(binary, home):
         "kv/app/?recurse")], lambda: write("other"))
     check_wakes(nodes, [f"/v1/acl/tokens?policy={policy}"], create_token,
                 lambda: create_token(policy))
+
+
+def check_permissions(binary, home, agent_binary):
+    root = "11111111-2222-4333-8444-555555555555"
+    server, _ = nodes = start(binary, home, {"acl": {
+        "enabled": True, "default_policy": "deny",
+        "tokens": {"initial_management": root, "default": root}}}, agent_binary)
+    server.put("/v1/kv/app/mine", "1")
+    policy = server.put("/v1/acl/policy", {"Name": "p"}).json()["ID"]
+    token = server.put("/v1/acl/token",
+                       {"Policies": [{"ID": policy}]}).json()["SecretID"]
+    paths = ("health/service/web?stale", "health/service/web?cached",
+             "catalog/services?stale", "kv/app/?recurse")
+    queries = [(node, f"/v1/{path}&token={token}")
+               for node in nodes for path in paths]
+    unedited = index_of(server, "/v1/health/service/web")
+    equal(server.http("GET", queries[0][1]).index, unedited, "a new token")
+
+    def wait(node, path, first):
+        return node.http("GET", f"{path}&index={first.index}")
+
+    rules = "\n".join(f'{kind}_prefix "" {{ policy = "read" }}'
+                      for kind in ("node", "service", "key"))
+    for method, body in (("PUT", {"Name": "p", "Rules": rules}),
+                         ("DELETE", None)):
+        firsts = [(node, path, node.http("GET", path))
+                  for node, path in queries]
+        with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
+            waits = [pool.submit(wait, *query) for query in firsts]
+            until("all wait", lambda: count_waiting(server) >= len(queries))
+            server.http(method, f"/v1/acl/policy/{policy}", body).ok()
+        for (node, path, first), ended in zip(firsts, waits, strict=True):
+            for response in ended.result(), wait(node, path, first):
+                check(response.index > first.index, f"the index of {path}")
+                check(response.body != first.body, f"the body of {path}")
+    equal(index_of(server, "/v1/health/service/web"), unedited, "other tokens")
+
+
+@test("new permissions end a wait, with a new index for that token only")
+def permissions(binary, home):
+    check_permissions(binary, home, binary)
+
+
+@test("new permissions end a wait through an agent of a release", extended=True)
+def permissions_of_release(binary, home, released):
+    check_permissions(binary, home, released)
 
 
 if __name__ == "__main__":

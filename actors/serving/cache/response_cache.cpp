@@ -53,7 +53,9 @@ modify_index reused_index(const storage::state& state,
 
 http::rendered_ptr with_index_at_least(http::rendered_ptr response,
                                        modify_index index) {
-  if (response->status != 200 || response->index >= index)
+  if (!response || response->index >= index ||
+      (response->status != 200 &&
+       (response->status != 404 || response->index == 0)))
     return response;
   auto renewed = std::make_shared<http::rendered>(*response);
   renewed->index = index;
@@ -118,6 +120,28 @@ equal_result response_cache::on_equal_result(const http::read_action& read,
   return compares ? equal_result::triggers : equal_result::returns;
 }
 
+modify_index response_cache::permission_index(const http::read_action& read,
+                                              const storage::state& state) {
+  if (!access_ || read.is_allowed || read.query.delta_after)
+    return 0;
+  const auto scope = model::descriptor_of(read.query.kind).scope;
+  if (scope == model::hidden_by::nothing || scope == model::hidden_by::token)
+    return 0;
+  return access_->edit_index(read.options.token, state);
+}
+
+modify_index response_cache::last_change(const http::read_action& read,
+                                         const storage::state& state) {
+  return std::max(source().state.topics.last_change(state, read.query),
+                  permission_index(read, state));
+}
+
+modify_index response_cache::raised_index(const http::read_action& read,
+                                          const storage::state& state) {
+  const auto index = permission_index(read, state);
+  return index > 0 && index > storage::index_of(state, read.query) ? index : 0;
+}
+
 // Both grow only, and so does their sum when one of them does.
 modify_index response_cache::version_of(const http::read_action& asked,
                                         const storage::state& state) const {
@@ -133,11 +157,13 @@ modify_index response_cache::version_of(const http::read_action& asked,
 // effect with the next request, and other ACL writes outdate nothing.
 const std::string&
 response_cache::key_of(const http::read_action& read,
-                       const std::optional<reader_rights>& from) {
+                       const std::optional<reader_rights>& from,
+                       modify_index raised) {
   if (!from || read.cache_key.empty())
     return read.cache_key;
   auto& who = **from->who;
   key_buffer_.assign(1, '\0'); // no `cache_key` begins like this
+  byte_writer(key_buffer_).varint(raised);
   if (auto scope = model::read_scope(who, read.query)) {
     key_buffer_ += !scope->empty() && reports_filtering(read) ? 'f' : 's';
     byte_writer(key_buffer_).bytes(*scope);
@@ -161,7 +187,10 @@ response_cache::list(const http::read_action& read, client_id client) {
   auto rights = rights_of(read, *state);
   if (auto denial = rights ? actors::refused(read, *rights) : nullptr)
     return denial;
-  return records_->read(read, *state, rights, client, slow_ != nullptr);
+  auto listed = records_->read(read, *state, rights, client, slow_ != nullptr);
+  if (listed)
+    *listed = with_index_at_least(*listed, permission_index(read, *state));
+  return listed;
 }
 
 http::rendered_ptr response_cache::answer(const http::read_action& asked,
@@ -174,17 +203,22 @@ http::rendered_ptr response_cache::answer(const http::read_action& asked,
     if (auto listed = list(asked, client()))
       return *listed;
   auto version = version_of(asked, state);
-  auto& key = key_of(asked, from);
+  const auto raised = raised_index(asked, state);
+  auto& key = key_of(asked, from, raised);
   if (asked.query.kind == model::query_kind::kv_get) {
     auto encode = [&] { return encode_read(asked, state, from); };
     return key.empty() ? encode() : keys_.answer(key, version, encode);
   }
-  if (auto known = find(key, version))
-    return with_index_at_least(std::move(known),
-                               reused_index(state, asked.query));
+  // The item takes the new index, or each copy would be compressed again.
+  if (auto* known = items_.find(key); known && known->version == version) {
+    known->answer =
+        with_index_at_least(std::move(known->answer),
+                            std::max(raised, reused_index(state, asked.query)));
+    return known->answer;
+  }
   if (slow_ && storage::takes_long(state, asked.query))
     return nullptr;
-  auto answer = encode_read(asked, state, from);
+  auto answer = with_index_at_least(encode_read(asked, state, from), raised);
   if (key.empty())
     return answer;
   note(key, {version, answer}, client);
@@ -200,9 +234,10 @@ void response_cache::answer_later(
   if (auto no = from ? actors::refused(*asked, *from) : nullptr)
     return done(no);
   auto version = version_of(*asked, *state);
-  auto key = key_of(*asked, from);
+  const auto raised = raised_index(*asked, *state);
+  auto key = key_of(*asked, from, raised);
   auto source = snapshots();
-  auto index = reused_index(*state, asked->query);
+  auto index = std::max(raised, reused_index(*state, asked->query));
   long_read job{
       .run =
           [=, records = asked->takes_records ? records_ : nullptr](

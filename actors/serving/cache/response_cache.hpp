@@ -91,6 +91,13 @@ public:
                              const storage::state& state);
   equal_result on_equal_result(const http::read_action& read,
                                const storage::state& state);
+  /// The lowest index of a result that ACLs filter. Clients drop a response
+  /// that repeats their index, so new permissions must raise it.
+  modify_index permission_index(const http::read_action& read,
+                                const storage::state& state);
+  /// An index since which the result is unchanged for the read's token.
+  modify_index last_change(const http::read_action& read,
+                           const storage::state& state);
 
   /// Names the servers that `renew_rights` asks.
   void ask_rights_of(rights_source servers) { servers_ = std::move(servers); }
@@ -162,7 +169,11 @@ private:
                           const storage::state& state) const;
   /// The result is valid until the next call.
   const std::string& key_of(const http::read_action& read,
-                            const std::optional<reader_rights>& from);
+                            const std::optional<reader_rights>& from,
+                            modify_index raised);
+  /// `permission_index` if it exceeds the result's own index, or else 0.
+  modify_index raised_index(const http::read_action& read,
+                            const storage::state& state);
   std::optional<http::rendered_ptr> list(const http::read_action& read,
                                          client_id client);
   bool is_worth_keeping(const std::string& key, modify_index version);

@@ -96,6 +96,7 @@ void readers::add_host(std::size_t host) {
   auto& trigger = add(style::watcher, endpoint::service_list, 5s, 55s);
   trigger.dependent = &add(style::triggered, endpoint::catalog, 1s, 2s);
   trigger.dependent->query.mode.clear();
+  trigger.dependent->holder = trigger.holder; // they are one program
 }
 
 void readers::start() {

@@ -21,9 +21,6 @@ public:
   void count(span time);
   /// The callers whose picture is not the right one.
   std::vector<finding> compare() const;
-  /// Restarts the watchers whose token has other permissions than their
-  /// picture.
-  void restart_after_acl_changes();
 
 private:
   enum class style : std::uint8_t {
@@ -46,7 +43,6 @@ private:
   void add_host(std::size_t host);
   void ask(reader& caller);
   void on_answer(reader& caller, std::optional<answer> received);
-  bool has_missed_acl_change(const reader& caller) const;
 
   site& site_;
   judge& judge_;

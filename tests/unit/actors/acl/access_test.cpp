@@ -104,6 +104,33 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(may_read(by, first.secret, "c"));
 }
 
+TEST_CASE_FIXTURE(access_fixture,
+                  "only an edit of its permissions gives a token an index") {
+  auto by = make(false);
+  run({model::acl_policy_put{policy(""), false}});
+  const model::acl_role role{.id = policy("").id, .name = "r"};
+  run({model::acl_role_put{role, {{"", "p"}}, false}});
+  model::acl_token_put put;
+  put.token.accessor = "20000000-0000-4000-8000-000000000001";
+  put.token.secret = "30000000-0000-4000-8000-000000000001";
+  put.roles = {{"", "r"}};
+  auto expect = [&](model::acl_change change, bool is_edit) {
+    const auto before = now.acl;
+    run(std::move(change));
+    CHECK(storage::has_edited_permissions(before, now.acl) == is_edit);
+    CHECK(by.edit_index(put.token.secret, now) == (is_edit ? now.applied : 0));
+  };
+  expect({put}, false);
+  expect({model::acl_policy_put{policy(R"(acl = "read")"), true}}, true);
+  expect({model::acl_remove{model::acl_kind::policy, role.id}}, true);
+  expect({model::acl_role_put{role, {}, true}}, true);
+  expect({model::acl_remove{model::acl_kind::role, role.id}}, true);
+  put.how = model::acl_token_put::kind::update;
+  put.roles.clear();
+  expect({put}, true);
+  expect({model::acl_remove{.id = put.token.accessor}}, false);
+}
+
 TEST_CASE_FIXTURE(access_fixture, "a token that is copied needs no question, "
                                   "any other does") {
   access_rules rules;
