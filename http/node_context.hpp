@@ -67,6 +67,7 @@ struct node_context {
   bool disables_coordinates = false;
   /// True on servers that federate through mesh gateways.
   bool stores_federation_states = false;
+  bool serves_default_reads = false; // outage.serve_default_reads
 };
 
 } // namespace praetor::http

@@ -105,12 +105,21 @@ rendered_ptr parse_consistency(const request& from, read_options& options) {
   return parse_cache_control(from, options.limits);
 }
 
+bool is_default_discovery(const request& from) {
+  return from.policy().has(trait::max_stale) && !from.has_query("stale") &&
+         !from.has_query("consistent") && !from.has_query("leader") &&
+         !from.has_query("max_stale");
+}
+
 /// What the agent's settings say of requests that wish for nothing.
 void apply_settings(const request& from, const node_context& node,
                     read_options& options) {
   options.cached = options.cached && node.uses_cache;
-  if (!uses_discovery_max_stale(from, node))
+  if (!uses_discovery_max_stale(from, node)) {
+    options.is_stale_in_outage =
+        node.serves_default_reads && is_default_discovery(from);
     return;
+  }
   options.level = consistency::stale;
   options.max_stale = node.discovery_max_stale;
 }
@@ -118,11 +127,8 @@ void apply_settings(const request& from, const node_context& node,
 } // namespace
 
 bool uses_discovery_max_stale(const request& from, const node_context& node) {
-  return node.discovery_max_stale > span{} &&
-         from.policy().has(trait::max_stale) &&
-         !(node.uses_cache && from.has_query("cached")) &&
-         !from.has_query("stale") && !from.has_query("consistent") &&
-         !from.has_query("leader") && !from.has_query("max_stale");
+  return node.discovery_max_stale > span{} && is_default_discovery(from) &&
+         !(node.uses_cache && from.has_query("cached"));
 }
 
 std::variant<read_options, rendered_ptr>

@@ -38,6 +38,8 @@ struct read_options {
   bool is_cache_hit = false;
   /// Every client that receives the response has sent exactly `index`.
   bool has_sole_index = true;
+  /// A read in the default mode that becomes a stale one during an outage.
+  bool is_stale_in_outage = false;
 };
 
 /// Programs use a new index of one query as the signal to repeat others, so a

@@ -5,6 +5,7 @@
 #include "actors/raft/leader_client.hpp"
 
 #include "actors/raft/leader_requests.hpp"
+#include "actors/raft/outage_reads.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
@@ -204,8 +205,29 @@ void finish_renewal(leader_client_ptr self, const renew_ptr& job,
   grant(self, std::move(waiting), found);
 }
 
+// A server that has just started may not have found the leader yet.
+bool is_in_outage(const leader_client_state& state) {
+  const auto& raft = state.readers->raft;
+  return state.time->now() - std::max(raft.last_current(), state.started_at) >=
+             replica_grace &&
+         !raft.current_leadership()->leader_known &&
+         state.readers->can_serve_stale_reads();
+}
+
+void end_reads_in_outage(const leader_client_state& state,
+                         std::vector<leader_client_state::reader>& readers) {
+  if (!is_in_outage(state))
+    return;
+  for (auto& waiting : readers)
+    if (waiting.ends_in_outage)
+      waiting.promise.deliver(read_index_reply{no_leader(), {}});
+  std::erase_if(readers,
+                [](const auto& ended) { return ended.ends_in_outage; });
+}
+
 void ask_again(leader_client_ptr self, read_mode proof,
                std::vector<leader_client_state::reader> whom) {
+  end_reads_in_outage(self->state, whom);
   for (auto& one : whom)
     hold(self,
          {one.until,
@@ -256,8 +278,18 @@ caf::typed_response_promise<read_index_reply>
 read(leader_client_ptr self, read_mode proof, bool is_probe = false) {
   auto& state = self->state;
   auto promise = self->make_response_promise<read_index_reply>();
-  state.queues[static_cast<int>(proof)].next.push_back(
-      {wait_end(state), promise, is_probe});
+  leader_client_state::reader added{wait_end(state), promise, is_probe};
+  if (proof == lease_unless_outage) {
+    if (is_in_outage(state)) {
+      promise.deliver(read_index_reply{no_leader(), {}});
+      return promise;
+    }
+    proof = read_mode::lease;
+    added.ends_in_outage = state.awaits_outage = true;
+    if (!state.leader_is_known)
+      tick_soon(self);
+  }
+  state.queues[static_cast<int>(proof)].next.push_back(std::move(added));
   send_reads(self, proof);
   return promise;
 }
@@ -305,6 +337,24 @@ void try_held(leader_client_ptr self) {
   }
 }
 
+void await_outage(leader_client_ptr self) {
+  auto& state = self->state;
+  if (!state.awaits_outage || state.leader_is_known)
+    return;
+  tick_soon(self);
+  if (!is_in_outage(state))
+    return;
+  state.awaits_outage = false;
+  try_held(self);
+  auto& queue = state.queues[static_cast<int>(read_mode::lease)];
+  end_reads_in_outage(state, queue.next);
+  if (queue.asked) // of a leader that has fallen silent
+    end_reads_in_outage(state, *queue.asked);
+  for (auto& [index, waiting] : state.behind)
+    if (waiting.ends_in_outage)
+      waiting.until = state.time->now();
+}
+
 void tick(leader_client_ptr self) {
   auto& state = self->state;
   state.tick_is_due = false;
@@ -328,6 +378,7 @@ void tick(leader_client_ptr self) {
       std::ranges::any_of(state.held, is_over))
     try_held(self);
   abandon_lost_requests(self);
+  await_outage(self);
   if (!state.held.empty() || !state.behind.empty())
     tick_soon(self);
 }
@@ -341,6 +392,7 @@ void on_lead(leader_client_ptr self) {
   if (known)
     try_held(self);
   ask_next_leader(self);
+  await_outage(self);
   abandon_lost_requests(self);
 }
 
@@ -381,6 +433,7 @@ leader_client(leader_client_ptr self,
               std::shared_ptr<leader_client_parts> parts) {
   static_cast<leader_client_parts&>(self->state) = std::move(*parts);
   PRAETOR_ASSERT(self->state.readers && self->state.time);
+  self->state.started_at = self->state.time->now();
   return {
       [=](at::propose, const proposal& given) {
         return write(self, given, false);

@@ -86,6 +86,7 @@ struct leader_client_state : leader_client_parts {
     bool is_renewal = false; // succeeds at `until` even if the state is behind
     /// False if the index is only the one that the leader has applied.
     bool has_read_index = true;
+    bool ends_in_outage = false; // see `lease_unless_outage`
   };
   struct read_queue {
     std::vector<reader> next; // sent with the next question
@@ -109,6 +110,8 @@ struct leader_client_state : leader_client_parts {
   std::vector<leadership_listener_actor> listeners;
   bool leader_is_known = false;
   std::deque<waiting> held;
+  instant started_at{};
+  bool awaits_outage = false; // a reader with `ends_in_outage` may be waiting
   bool tick_is_due = false;
   read_queue queues[2]; // by read_mode
   /// Reads whose index is known, but not reached by our state yet.

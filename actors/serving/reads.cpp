@@ -2,6 +2,7 @@
 // state as an archive.
 
 #include "actors/base/wall_clock.hpp"
+#include "actors/raft/outage_reads.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/backup_requests.hpp"
 #include "actors/serving/cache/query_key.hpp"
@@ -42,8 +43,7 @@ void answer_here(const open_request& to, const serving_parts& with,
     return to.answer(no, source ? &*source : nullptr);
   }
   if (asked.options.index > 0 && !is_nowhere(*newest, asked) &&
-      with.readers->source().state.topics.last_change(*newest, asked.query) <=
-          asked.options.index)
+      with.readers->last_change(asked, *newest) <= asked.options.index)
     return to.wait(std::make_shared<const http::read_action>(std::move(asked)));
   auto client = [&] { return to.client(verified_token(asked)); };
   if (auto what = with.readers->answer(asked, *newest, client))
@@ -88,6 +88,29 @@ bool is_resolved(const serving_parts& with, const std::string& token) {
           rights_of(with, token));
 }
 
+// `serve` must keep the options alive.
+void when_fresh_or_in_outage(const open_request& call,
+                             const serving_parts& with,
+                             http::read_options& options,
+                             std::function<void()> serve) {
+  if (!options.is_stale_in_outage || is_fresh(with, options))
+    return when_fresh(call, with, options, std::move(serve));
+  leave(call, with, tracing::part::leader);
+  auto done = [call, &with, &options,
+               serve = std::move(serve)](const read_index_reply& reply) {
+    come_back(call, with);
+    if (reply.failure.code == errc::no_leader &&
+        with.readers->source().can_serve_stale_reads())
+      options.level = http::consistency::stale;
+    else if (reply.failure.code != errc::ok)
+      return refuse(call, reply.failure);
+    serve();
+  };
+  request(call.actor(), with.cluster, at::read::value, lease_unless_outage)
+      .then(if_awaited<read_index_reply>(call, std::move(done)),
+            answer_failure(call));
+}
+
 template <class Action>
 void read(const open_request& to, const serving_parts& with, Action&& asked) {
   with.count_request(request_counter::query);
@@ -101,8 +124,9 @@ void read(const open_request& to, const serving_parts& with, Action&& asked) {
     return answer_here(to, with, std::move(asked));
   auto kept = std::make_shared<Action>(std::move(asked));
   when_known(to, with, kept->options.token, [=, &with] {
-    when_fresh(to, with, kept->options,
-               [=, &with] { answer_here(to, with, std::move(*kept)); });
+    when_fresh_or_in_outage(to, with, kept->options, [=, &with] {
+      answer_here(to, with, std::move(*kept));
+    });
   });
 }
 
@@ -167,6 +191,10 @@ void execute(const open_request& to, const serving_parts& with,
   options.cached = options.cached &&
                    has_trait(asked.query, model::query_trait::cacheable) &&
                    asked.form == http::read_form::plain;
+  // Cache-Control decides for a cached read, and an agent for its own clients.
+  options.is_stale_in_outage =
+      options.is_stale_in_outage && !options.cached &&
+      to.requester().node == with.node_context->node_name;
   options.is_cache_hit =
       options.cached &&
       is_replica_hit(with, options, query_key(asked) + options.token,

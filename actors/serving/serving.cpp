@@ -11,9 +11,9 @@ namespace {
 
 // How old a stale answer may be; any other is as new as the leader's.
 std::uint64_t last_contact_ms(const serving_parts& with,
-                              const http::read_options& options) {
+                              http::consistency level) {
   auto& source = with.readers->source();
-  if (options.level != http::consistency::stale)
+  if (level != http::consistency::stale)
     return 0;
   const auto now = with.time->now();
   auto current_at = source.raft.last_current();
@@ -46,8 +46,11 @@ http::read_source source_of(const serving_parts& with,
   http::read_source source;
   source.index = what.index > 0 ? what.index : 1;
   source.leader_known = leads->leader_known && what.index > 0;
-  source.last_contact_ms = last_contact_ms(with, options);
-  source.level = options.level;
+  // A blocking query may have begun before the outage.
+  source.level = options.is_stale_in_outage && !leads->leader_known
+                     ? http::consistency::stale
+                     : options.level;
+  source.last_contact_ms = last_contact_ms(with, source.level);
   return source;
 }
 
