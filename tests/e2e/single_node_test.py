@@ -724,5 +724,16 @@ def monitor(binary):
         raise AssertionError("the log ended without the line")
 
 
+@test("a reverse lookup prefers a live node")
+def reverse_name(binary):
+    node = Node(binary).start()
+    for name, status in ("a", "critical"), ("b", "passing"):
+        node.put("/v1/catalog/register", {
+            "Node": name, "Address": "127.0.0.9",
+            "Check": {"Name": "serfHealth", "Status": status}})
+        equal(node.dns("9.0.0.127.in-addr.arpa", "PTR").data("PTR"),
+              [f"{name}.node.dc1.consul."])
+
+
 if __name__ == "__main__":
     main()

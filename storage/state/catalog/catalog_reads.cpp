@@ -2,6 +2,8 @@
 
 #include "storage/state/catalog/catalog_table.hpp"
 
+#include "storage/state/catalog/member_catalog.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -81,7 +83,15 @@ model::usage_counts catalog_table::usage() const {
 }
 
 model::node_list catalog_table::nodes_at(std::string_view address) const {
-  return node_addresses_.find(nodes_, address_prefix(address));
+  auto found = node_addresses_.find(nodes_, address_prefix(address));
+  // A new host may have the address of one that has failed.
+  auto live = std::ranges::find_if(found, [&](const node_ptr& candidate) {
+    auto health = check(candidate->name, alive_check);
+    return !health || health->status != model::check_status::critical;
+  });
+  if (live != found.end())
+    std::rotate(found.begin(), live, live + 1);
+  return found;
 }
 
 std::vector<catalog_table::service_ptr>
@@ -231,8 +241,14 @@ model::tags_by_service catalog_table::service_tags(
     const std::vector<std::pair<std::string, std::string>>& node_meta) const {
   model::tags_by_service found;
   if (node_meta.empty()) {
-    for (const auto& [name, totals] : instance_census_.totals())
-      found[name] = tags_of(name, totals.tags);
+    for (const auto& service : instance_census_.totals()) {
+      auto walk = [&] { return tags_of(service.first, service.second.tags); };
+      auto* order = service.second.tag_order;
+      if (order != nullptr)
+        std::call_once(order->filled, [&] { order->tags = walk(); });
+      found.emplace_hint(found.end(), service.first,
+                         order != nullptr ? order->tags : walk());
+    }
     return found;
   }
   std::map<std::string_view, std::set<std::string_view>> seen;

@@ -16,6 +16,12 @@ std::string octal_index_key(modify_index index) {
   return digits;
 }
 
+void reset_tag_order(auto& counts) {
+  counts.tag_order = counts.tags.size() > 0
+                         ? std::make_shared<instance_census::ordered_tags>()
+                         : nullptr;
+}
+
 } // namespace
 
 std::optional<modify_index>
@@ -44,6 +50,7 @@ void instance_census::update(const model::service& instance,
       counts.create_indexes.update(octal_index_key(instance.created), change);
     for (const auto& tag : instance.tags)
       counts.tags.update(tag, change);
+    reset_tag_order(counts);
     for (const auto& check : checks)
       counts.check_types.update(check->type, change);
   }
@@ -65,6 +72,7 @@ void instance_census::update_sidecar(const model::service& sidecar,
   PRAETOR_ASSERT(counts.instances > 0 || change == count_change::add);
   for (const auto& tag : sidecar.tags)
     counts.tags.update(tag, change);
+  reset_tag_order(counts);
   if (change == count_change::add)
     ++counts.instances;
   else if (--counts.instances == 0)
@@ -74,9 +82,14 @@ void instance_census::update_sidecar(const model::service& sidecar,
 void instance_census::retag(const model::service& old,
                             const model::service& next,
                             const model::service* owner) {
-  auto& tags =
-      owner ? sidecars_.edit(old.name).tags : services_.edit(old.name).tags;
-  tags.replace(old.tags, next.tags);
+  auto replace = [&](auto& counts) {
+    counts.tags.replace(old.tags, next.tags);
+    reset_tag_order(counts);
+  };
+  if (owner)
+    replace(sidecars_.edit(old.name));
+  else
+    replace(services_.edit(old.name));
 }
 
 std::map<std::string, instance_census::name_totals>
@@ -85,6 +98,7 @@ instance_census::totals() const {
   services_.each("", [&](const auto& name, const service_counts& counts) {
     auto& sum = by_name[name];
     sum.tags = counts.tags.size();
+    sum.tag_order = counts.tag_order.get();
     counts.kinds.each([&](auto&, auto count) { sum.instances += count; });
     return true;
   });
@@ -93,6 +107,7 @@ instance_census::totals() const {
     auto& sum = by_name[name];
     sum.instances += counts.instances;
     sum.tags += counts.tags.size();
+    sum.tag_order = namesakes == nullptr ? counts.tag_order.get() : nullptr;
     if (namesakes != nullptr)
       counts.tags.each([&](const auto& tag, auto) {
         sum.tags -= namesakes->tags.count(tag) > 0 ? 1 : 0;

@@ -7,16 +7,27 @@
 #include "protocol/model/query.hpp"
 #include "storage/state/catalog/name_counts.hpp"
 
+#include <mutex>
+
 namespace praetor::storage {
 
 class instance_census {
 public:
+  /// The tags of a service in the order of their first occurrence, which takes
+  /// a walk through its instances. The first reader does that for all versions
+  /// of the census in which the service is unchanged.
+  struct ordered_tags {
+    std::once_flag filled;
+    std::vector<std::string> tags;
+  };
+
   struct service_counts {
     name_counts kinds; // one for each instance
     name_counts tags;
     name_counts check_types;
     name_counts sidecars;
     name_counts create_indexes; // of instances without a kind
+    std::shared_ptr<ordered_tags> tag_order;
 
     /// The create index of the oldest instance without a kind.
     std::optional<modify_index> first_created() const;
@@ -36,6 +47,8 @@ public:
   struct name_totals {
     std::size_t instances = 0;
     std::size_t tags = 0; // different ones
+    /// Null if there are no tags, or if only some instances are sidecars.
+    ordered_tags* tag_order = nullptr;
   };
   /// Of all names as they are written. Sidecars count under their own names.
   std::map<std::string, name_totals> totals() const;
@@ -50,6 +63,7 @@ private:
   struct sidecar_counts {
     std::size_t instances = 0;
     name_counts tags;
+    std::shared_ptr<ordered_tags> tag_order;
   };
 
   void update_sidecar(const model::service& sidecar, count_change change);

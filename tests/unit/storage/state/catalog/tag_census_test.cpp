@@ -45,4 +45,28 @@ TEST_CASE("the list of services has the tags of all instances, in order") {
   }
 }
 
+TEST_CASE(
+    "the list of services walks only through the services that have changed") {
+  storage::state state;
+  auto add = [&](const char* name, const char* tag) {
+    model::catalog_register command;
+    command.node.name = "n";
+    command.node.address = "10.0.0.1";
+    command.service.emplace().tags = {tag};
+    command.service->id = command.service->name = name;
+    model::change_set changes;
+    REQUIRE(storage::apply(state, state.applied + 1, command, changes)
+                .failure.code == errc::ok);
+  };
+  add("db", "a");
+  add("web", "b");
+  const auto earlier = state.catalog;
+  const auto listed = earlier.service_tags({});
+  add("web", "c");
+  const auto totals = state.catalog.instance_counts().totals();
+  CHECK(totals.at("db").tag_order->tags == listed.at("db"));
+  CHECK(state.catalog.service_tags({}).at("web").front() == "c");
+  CHECK(earlier.service_tags({}) == listed);
+}
+
 } // namespace tag_census_test
