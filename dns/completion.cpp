@@ -42,7 +42,7 @@ std::string complete_chain(std::string_view query, transport via,
   bool is_service = kind != asked::kind::node;
   for (auto& link : rest) {
     if (is_service)
-      link.ttl = message.answers.front().ttl;
+      link.ttl = external_ttl(link, message.answers.front().ttl);
     message.answers.push_back(link);
   }
   message.authoritative = true;

@@ -178,11 +178,17 @@ std::optional<span_ref> keep_node_name(reply& into, const model::node& node,
                        std::string(from.peer) + ".peer", domain);
 }
 
-// The chain that a host name leads to is as short-lived as the service.
-void adopt_chain(std::vector<record>& chain, std::uint32_t ttl) {
+// Our part of the chain behind a host name is as short-lived as the service.
+void adopt_chain(std::vector<record>& chain, std::uint32_t ttl,
+                 const reply& names, const settings& rules) {
   std::erase_if(chain, [](const auto& link) { return link.type == type::txt; });
-  for (auto& link : chain)
-    link.ttl = ttl;
+  for (auto& link : chain) {
+    std::string owner;
+    append_text(owner, names.at(link.owner));
+    link.ttl = is_ours(owner, {rules.domain, rules.alt_domain})
+                   ? ttl
+                   : external_ttl(link, ttl);
+  }
 }
 
 } // namespace
@@ -268,7 +274,7 @@ void responder::add_alias(std::string_view host, const instance_set& set,
   out.answers.push_back(
       name_record(asking.owner, type::cname, *target, set.ttl));
   follow(*target, asking, out);
-  adopt_chain(out.answers, set.ttl);
+  adopt_chain(out.answers, set.ttl, reply_, rules_);
 }
 
 bool responder::add_services(const instance_set& set, const pursuit& asking,
@@ -331,7 +337,7 @@ bool responder::add_service(const model::service_entry& entry, int port,
     std::vector<record> chain;
     part addresses{chain, chain};
     follow(*target, asking, addresses);
-    adopt_chain(chain, set.ttl);
+    adopt_chain(chain, set.ttl, reply_, rules_);
     out.additional.insert(out.additional.end(), chain.begin(), chain.end());
   }
   made.extra_count =

@@ -74,4 +74,11 @@ struct room {
 };
 room room_of(const reply& message, transport via, const settings& rules);
 
+/// The TTL of another zone's record behind a service's CNAME. Only a configured
+/// `service_ttl` limits it, since the CNAME itself expires with the service.
+inline std::uint32_t external_ttl(const record& link,
+                                  std::uint32_t service_ttl) {
+  return service_ttl > 0 && service_ttl < link.ttl ? service_ttl : link.ttl;
+}
+
 } // namespace praetor::dns

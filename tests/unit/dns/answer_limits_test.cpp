@@ -284,6 +284,14 @@ TEST_CASE("host names are resolved by a recursor before the answer is given") {
   out = answer(packet, transport::udp, c.rules, c.catalogue, c.chance, more);
   CHECK(read(out.bytes).additional[0] == "www.example.com 11 A 198.51.100.9");
 
+  // Without a service_ttl, the address has the TTL of its own zone.
+  c.rules.service_ttl.clear();
+  packet = make_query("search.service.consul", type::a);
+  out = answer(packet, transport::udp, c.rules, c.catalogue, c.chance, more);
+  CHECK(read(out.bytes).answers ==
+        strings{"search.service.consul 0 CNAME www.example.com",
+                "www.example.com 300 A 198.51.100.9"});
+
   // Nobody answered: the alias goes out alone, and nobody is asked again.
   more.resolved["www.example.com"].clear();
   packet = make_query("ext.node.consul", type::a);
