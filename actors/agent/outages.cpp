@@ -44,8 +44,8 @@ void test_leader(agent_ptr self, const std::string& id) {
 void apply_holds(agent_ptr self) {
   auto& state = self->state;
   const auto output = state.holds.take_output();
-  for (const auto& [id, is_held] : output.changes)
-    state.core.set_held(id, is_held);
+  for (const auto& [id, kind] : output.changes)
+    state.core.set_held(id, kind);
   for (const auto& id : output.rechecks)
     if (auto checker = state.checkers.find(id); checker != state.checkers.end())
       self->send(checker->second.actor, at::check::value);

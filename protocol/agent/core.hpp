@@ -11,6 +11,7 @@
 //
 // After every call the shell carries out `take_output`, until that is empty.
 
+#include "protocol/agent/failure_holds.hpp"
 #include "protocol/agent/output.hpp"
 #include "protocol/agent/repairs.hpp"
 #include "protocol/base/prng.hpp"
@@ -150,7 +151,7 @@ public:
   void save_expiries(waiter whose = 0);
 
   /// Commands that carry a held check's status wait; see failure_holds.hpp.
-  void set_held(const std::string& id, bool is_held);
+  void set_held(const std::string& id, hold_kind kind);
   /// Whether a command with the check's status has failed or is in flight.
   bool is_unsynced(const model::check& record) const;
   /// Whether the status is a result, of this run or a saved one.
@@ -236,6 +237,10 @@ private:
     unsigned failures = 0;
     bool is_waiting = false;  // neither due nor in flight
     bool is_in_doubt = false; // an attempt may yet be applied
+  };
+  struct held_check {
+    hold_kind kind = hold_kind::brief;
+    std::map<task_key, task> parked;
   };
   struct alias_source {
     query_watch watch;
@@ -349,8 +354,7 @@ private:
 
   std::set<record_lock> locks_;
   std::map<task_key, failed_task> failed_;
-  /// The held checks, and the tasks that wait for each.
-  std::map<std::string, std::map<task_key, task>> held_;
+  std::map<std::string, held_check> held_;
   /// The tickets of the pauses before retries, by the number of failures.
   std::map<unsigned, std::uint64_t> retry_tickets_;
   std::uint64_t comparison_ticket_ = 0;   // of the pause after a failed one

@@ -12,6 +12,8 @@ namespace {
 constexpr span recovery_time_min = std::chrono::seconds(1);
 // A slower test has probably waited for an election.
 constexpr span prompt_leader_test = std::chrono::milliseconds(50);
+// A mistake costs a whole heartbeat, so a slow network must not be enough.
+constexpr span prompt_heartbeat_test = std::chrono::seconds(1);
 // By then the agent has found another server, or knows of the outage.
 constexpr span leader_test_patience = std::chrono::seconds(4);
 // Reports outside this range are no heartbeats, or not worth waiting for.
@@ -35,20 +37,23 @@ bool failure_holds::on_leader(bool has_leader, instant now) {
   if (!outage_start_)
     outage_start_ = is_client_ ? now - recovery_time_max : now;
   // Nothing is sent without a leader, and no client should wait for a hold.
-  for (const auto& [id, entry] : std::exchange(holds_, {}))
-    output_.changes.emplace_back(id, false);
+  for (const auto& [id, entry] : std::exchange(holds_, {})) {
+    output_.changes.emplace_back(id, hold_kind::none);
+    if (entry.is_testing_leader && heartbeats_.contains(id))
+      heartbeats_[id].last = now; // its client has waited until now
+  }
   return false;
 }
 
-void failure_holds::begin(const std::string& id, hold entry) {
-  if (holds_.insert_or_assign(id, entry).second)
-    output_.changes.emplace_back(id, true);
+void failure_holds::begin(const std::string& id, hold entry, hold_kind kind) {
+  holds_.insert_or_assign(id, entry);
+  output_.changes.emplace_back(id, kind);
   wake_at(entry.deadline);
 }
 
 void failure_holds::release(const std::string& id) {
   if (holds_.erase(id) > 0)
-    output_.changes.emplace_back(id, false);
+    output_.changes.emplace_back(id, hold_kind::none);
 }
 
 void failure_holds::forget(const std::string& id) {
@@ -85,14 +90,19 @@ void failure_holds::on_probe(const std::string& id, probe_outcome outcome,
   }
   if (!outcome.is_worse || outcome.is_refused || outage_start_)
     return;
-  if (outcome.began < recovered_at_) {
+  if (outcome.began < recovered_at_)
     recheck_until(id, now, now);
-  } else if (is_client_) {
-    begin(id, {.deadline = now + leader_test_patience,
-               .since = now,
-               .is_testing_leader = true});
-    output_.leader_tests.push_back(id);
-  }
+  else
+    test_leader(id, now);
+}
+
+void failure_holds::test_leader(const std::string& id, instant now) {
+  if (!is_client_ || outage_start_)
+    return;
+  begin(id, {.deadline = now + leader_test_patience,
+             .since = now,
+             .is_testing_leader = true});
+  output_.leader_tests.push_back(id);
 }
 
 void failure_holds::on_leader_test(const std::string& id, instant sent_at,
@@ -101,23 +111,35 @@ void failure_holds::on_leader_test(const std::string& id, instant sent_at,
   if (found == holds_.end() || !found->second.is_testing_leader ||
       sent_at < found->second.since)
     return;
-  if (now - sent_at <= prompt_leader_test)
+  auto beat = heartbeats_.find(id);
+  const bool is_probed = beat == heartbeats_.end();
+  const auto waited = now - sent_at;
+  if (waited <= (is_probed ? prompt_leader_test : prompt_heartbeat_test)) {
     release(id);
-  else
-    recheck_until(id, now + std::min(now - sent_at, recovery_time_min), now);
+  } else if (is_probed) {
+    recheck_until(id, now + std::min(waited, recovery_time_min), now);
+  } else {
+    recovered_at_ = std::max(recovered_at_, now + recovery_time_min);
+    beat->second.last = now; // its client has waited until now
+    await_heartbeat(id, now);
+  }
 }
 
 // A program that reports only changes will not take its failure back.
+bool failure_holds::heartbeat::is_regular() const {
+  return repetitions >= heartbeat_repetitions_min &&
+         period() >= heartbeat_gap_min && period() <= heartbeat_gap_max;
+}
+
 void failure_holds::await_heartbeat(const std::string& id, instant now) {
   auto found = heartbeats_.find(id);
   if (found == heartbeats_.end() || outage_start_)
     return;
-  const auto& [last, gap, previous_gap, repetitions] = found->second;
-  const auto period = std::max(gap, previous_gap);
-  const auto overdue = last + period + (period / 4) + recheck_interval;
-  if (repetitions >= heartbeat_repetitions_min && period >= heartbeat_gap_min &&
-      period <= heartbeat_gap_max && overdue > now)
-    begin(id, {overdue});
+  const auto& beat = found->second;
+  const auto overdue =
+      beat.last + beat.period() + (beat.period() / 4) + recheck_interval;
+  if (beat.is_regular() && overdue > now)
+    begin(id, {overdue}, hold_kind::heartbeat);
 }
 
 void failure_holds::on_heartbeat(const std::string& id,
@@ -130,10 +152,16 @@ void failure_holds::on_heartbeat(const std::string& id,
   if (!is_first && status == before &&
       beat.repetitions < heartbeat_repetitions_min)
     ++beat.repetitions;
-  if (status == model::check_status::passing || now >= recovered_at_)
+  const auto held = holds_.find(id);
+  const bool is_held = held != holds_.end();
+  const bool was_passing = before == model::check_status::passing;
+  if (status == model::check_status::passing ||
+      (is_held && !held->second.is_testing_leader && now >= recovered_at_))
     release(id);
-  else if (before == model::check_status::passing || holds_.contains(id))
+  else if (now < recovered_at_ && (was_passing || is_held))
     await_heartbeat(id, now);
+  else if (was_passing && beat.is_regular())
+    test_leader(id, now);
 }
 
 void failure_holds::on_timer(instant now) {

@@ -7,6 +7,8 @@
 
 #include "protocol/base/time.hpp"
 
+#include <algorithm>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -27,8 +29,14 @@ struct probe_outcome {
   bool is_refused = false; // the process is gone, whatever the servers do
 };
 
+enum class hold_kind : std::uint8_t {
+  none,
+  brief,     // clients wait for their changes as usual
+  heartbeat, // it may be far off, and may have to come from a waiting client
+};
+
 struct hold_output {
-  std::vector<std::pair<std::string, bool>> changes; // true: held; in order
+  std::vector<std::pair<std::string, hold_kind>> changes; // in order
   std::vector<std::string> rechecks;
   /// Ask the servers for their leader, then call `on_leader_test`.
   std::vector<std::string> leader_tests;
@@ -74,9 +82,14 @@ private:
     span gap{};
     span previous_gap{};
     int repetitions = 0; // of the same status
+
+    span period() const { return std::max(gap, previous_gap); }
+    bool is_regular() const;
   };
 
-  void begin(const std::string& id, hold entry);
+  void begin(const std::string& id, hold entry,
+             hold_kind kind = hold_kind::brief);
+  void test_leader(const std::string& id, instant now);
   void recheck_until(const std::string& id, instant trusted_from, instant now);
   void release(const std::string& id);
   void wake_at(instant time);

@@ -6,12 +6,12 @@
 
 namespace praetor::agent {
 
-void core::set_held(const std::string& id, bool is_held) {
-  if (is_held)
-    held_.try_emplace(id);
-  else if (auto entry = held_.extract(id))
-    for (auto& [key, work] : entry.mapped())
+void core::set_held(const std::string& id, hold_kind kind) {
+  if (auto entry = held_.extract(id))
+    for (auto& [key, work] : entry.mapped().parked)
       due_.push_back(std::move(work));
+  if (kind != hold_kind::none)
+    held_[id].kind = kind;
 }
 
 bool core::is_unsynced(const model::check& record) const {
@@ -54,14 +54,13 @@ bool core::park_if_held(task& work) {
       source = source != nullptr ? source : held_source(*check);
   if (source == nullptr)
     return false;
-  // A heartbeat may be far off, and may have to come from the waiting client.
-  if (source->definition.kind() == "ttl") {
+  auto& held = held_.at(source->record.id);
+  if (held.kind == hold_kind::heartbeat) {
     if (work.what == task_kind::service && !work.waiters.empty())
       return false;
     settle(std::exchange(work.waiters, {}));
   }
-  auto [parked, is_new] =
-      held_.at(source->record.id).try_emplace({work.what, work.id}, work);
+  auto [parked, is_new] = held.parked.try_emplace({work.what, work.id}, work);
   if (!is_new)
     std::ranges::copy(work.waiters, std::back_inserter(parked->second.waiters));
   return true;

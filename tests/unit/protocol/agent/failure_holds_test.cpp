@@ -15,7 +15,7 @@ struct held_check {
   bool is_held() {
     const auto out = holds.take_output();
     if (!out.changes.empty())
-      was_held = out.changes.back().second;
+      was_held = out.changes.back().second != hold_kind::none;
     rechecks += out.rechecks.size();
     timer = holds.take_timer().value_or(timer);
     return was_held;
@@ -100,6 +100,7 @@ TEST_CASE_FIXTURE(held_check, "a crash does not wait for a leader test") {
 TEST_CASE_FIXTURE(held_check, "a failed heartbeat waits for the next one") {
   for (const auto* next : {"passing", "passing", "passing", "critical"})
     beat(next);
+  holds.on_leader_test("c", now, now + 600ms);
   CHECK(!is_held());
   outage();
   holds.await_heartbeat("c", now);
@@ -123,6 +124,17 @@ TEST_CASE_FIXTURE(held_check,
   CHECK(!is_held());
 }
 
+TEST_CASE_FIXTURE(held_check, "a heartbeat is held in an unnoticed outage") {
+  for (const auto* next : {"passing", "passing", "passing", "critical"})
+    beat(next);
+  holds.on_leader_test("c", now, now + 2s);
+  holds.on_timer(now + 19s);
+  CHECK(is_held());
+  beat("passing");
+  CHECK(!is_held());
+  CHECK(rechecks == 0);
+}
+
 TEST_CASE("no command carries a held status, not even that of an alias") {
   core agent;
   model::service_definition web;
@@ -138,11 +150,11 @@ TEST_CASE("no command carries a held status, not even that of an alias") {
   agent.on_leader(true);
   agent.on_catalog({}, {});
 
-  agent.set_held("service:web", true);
+  agent.set_held("service:web", hold_kind::brief);
   agent.on_status("service:web", "critical", "");
   REQUIRE(agent.add_service(web, false));
   CHECK(agent.take_output().proposals.empty());
-  agent.set_held("service:web", false);
+  agent.set_held("service:web", hold_kind::none);
   CHECK(agent.take_output().proposals.size() == 2);
   agent.check_invariants();
 }
