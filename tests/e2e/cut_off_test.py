@@ -83,18 +83,29 @@ def cut_off(binary, home):
 def revoked(binary):
     server = Host(binary, "s1").start()
     host = server.add("web", performance={"rpc_hold_timeout": "500ms"})
-    until("an answer", lambda: host.dns(NAME).data("A"))
-    host.restart()  # which saves the copy
-    until("an answer", lambda: host.dns(NAME).data("A"))
+
+    def results():
+        # The revocation deletes the DNS token, but not this one.
+        return [host.dns(NAME).code] + [
+            server.admin("GET", f"/v1/catalog/services?{mode}", via=host).status
+            for mode in ("stale", "cached")
+        ]
+
+    until("answers", lambda: results() == [0, 200, 200])
+    host.stop()  # which saves the copy
+    host.start()
+    until("answers", lambda: results() == [0, 200, 200])
     server.as_owner("cluster", "revoke", "web").ok()
-    host.until_log("this host was revoked")
-    until("a failure", lambda: host.dns(NAME).code == SERVFAIL)
+    host.until_log("discarded the saved answers")
+    failures = [SERVFAIL, 500, 500]
+    until("failures", lambda: results() == failures)
     server.kill()
     host.until_log("EventMemberFailed: s1", 60)
-    equal(host.dns(NAME).code, SERVFAIL, "without servers")
+    equal(results(), failures, "without servers")
     host.stop()
+    host.log_path.write_text("")
     host.launch().until_log("no server responds")
-    equal(host.dns(NAME).code, SERVFAIL, "after a restart")
+    equal(results(), failures, "after a restart")
 
 
 if __name__ == "__main__":

@@ -155,6 +155,19 @@ void probe_quorum(server_client_ptr self, const node_id& id) {
           [=](caf::error&) { done(false); });
 }
 
+// Without the servers' refusals, as after a restart, the copies would answer
+// again. Replies can add copies until the last connection is closed.
+void discard_if_revoked(server_client_ptr self) {
+  auto& state = self->state;
+  const bool is_revoked = state.readers->enrollment.is_revoked &&
+                          state.selector.level() == service_level::none;
+  if (state.store->set_revoked(is_revoked) || !is_revoked)
+    return;
+  state.store->clear();
+  save_answers(self);
+  log::warn("agent.client: discarded the saved answers of this revoked host");
+}
+
 void report_outage(server_client_ptr self) {
   auto& outage = self->state.outage;
   const auto level = self->state.selector.level();
@@ -287,6 +300,7 @@ void run_selector(server_client_ptr self) {
               "not respond, is behind or has no leader: from={} to={}",
               state.servers.at(former).address, state.chosen().address);
   leave_servers(self, output);
+  discard_if_revoked(self);
   report_outage(self);
   suspend_futile_syncs(self);
   release_parked(self);

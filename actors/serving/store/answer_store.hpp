@@ -125,6 +125,8 @@ public:
   /// Whether a view may answer from the version that it has fetched.
   bool allows(const stored_read& read, const view_snapshot& version, span age,
               instant now);
+  /// No view of a revoked host may answer. Returns the previous value.
+  bool set_revoked(bool is_revoked);
   /// Moves the copy to the budget of views, and back.
   void hold(const stored_read& read);
   void release(const stored_read& read, instant now);
@@ -240,6 +242,7 @@ private:
 
   agent::service_level level_ = agent::service_level::full;
   std::optional<instant> outage_start_;
+  bool is_revoked_ = false;
   bool has_lost_servers_ = false;   // during this outage
   std::optional<instant> heard_at_; // from a server with a leader
   instant pinged_at_{};             // likewise, and it was current

@@ -54,7 +54,7 @@ answer_store::complete_fetch(const stored_read* read, const remote_reply& reply,
 bool answer_store::allows(const stored_read& read, const view_snapshot& version,
                           span age, instant now) {
   const std::scoped_lock lock(mutex_);
-  if (!grants_.may_serve(*read.token, version.rights, age, now))
+  if (is_revoked_ || !grants_.may_serve(*read.token, version.rights, age, now))
     return false;
   const auto& request = read.request;
   const auto* topic = copies_.find(request.about.topic);
@@ -63,6 +63,11 @@ bool answer_store::allows(const stored_read& read, const view_snapshot& version,
   const auto* copy = copies_.find(*read.token, request.key);
   return copy && copy->content && copy->content->equals(*version.content) &&
          !is_behind(*copy);
+}
+
+bool answer_store::set_revoked(bool is_revoked) {
+  const std::scoped_lock lock(mutex_);
+  return std::exchange(is_revoked_, is_revoked);
 }
 
 void answer_store::hold(const stored_read& read) {
