@@ -191,10 +191,7 @@ void execute(const open_request& to, const serving_parts& with,
   options.cached = options.cached &&
                    has_trait(asked.query, model::query_trait::cacheable) &&
                    asked.form == http::read_form::plain;
-  // Cache-Control decides for a cached read, and an agent for its own clients.
-  options.is_stale_in_outage =
-      options.is_stale_in_outage && !options.cached &&
-      to.requester().node == with.node_context->node_name;
+  options.is_stale_in_outage &= !options.cached; // Cache-Control decides
   options.is_cache_hit =
       options.cached &&
       is_replica_hit(with, options, query_key(asked) + options.token,

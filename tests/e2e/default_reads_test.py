@@ -5,7 +5,7 @@ import concurrent.futures
 import signal
 
 from enrolled import Host
-from node import check, equal, has_enrollment, main, test, until
+from node import Skipped, check, equal, has_enrollment, main, test, until
 
 PATH = "/v1/health/service/consul"
 BRIEF = {"performance": {"rpc_hold_timeout": "500ms"}}
@@ -65,7 +65,7 @@ def excluded(binary):
 @test("only new clusters have the setting, and releases run in them", True)
 def releases(binary, released):
     if not has_enrollment(released):
-        return
+        raise Skipped("the release has no `cluster init`")
     old = Host(released, "old").start()
     old.new_token()
     old.binary = binary
@@ -75,6 +75,9 @@ def releases(binary, released):
     client = Host(released, "web", token=new.new_token()["Token"]).start()
     new.until_writable(client)
     check(has_setting(client), "a release has dropped the setting")
+    client = new.add("db")
+    client.binary = released
+    new.until_writable(client.restart())
 
 
 if __name__ == "__main__":

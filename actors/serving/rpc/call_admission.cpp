@@ -87,6 +87,7 @@ const http::node_context& context_of(rpc_server_state& state,
     kept.shows_wan_addresses = asked.shows_wan_addresses;
     kept.translate_wan_addresses = false; // the forwarding agent decides
     kept.disables_coordinates = false;    // here too
+    kept.serves_default_reads = false;    // and here
   }
   return kept;
 }
