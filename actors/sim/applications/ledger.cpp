@@ -148,17 +148,4 @@ bool ledger::was_written_at(modify_index index, endpoint kind) const {
       .contains(index);
 }
 
-bool ledger::have_rights_changed(const std::string& token,
-                                 std::size_t since) const {
-  auto readable = [&](std::size_t revision) {
-    auto found = rights[revision].find(token);
-    return found == rights[revision].end() ? std::set<std::string>()
-                                           : found->second;
-  };
-  for (auto later = since + 1; later < rights.size(); ++later)
-    if (readable(later) != readable(since))
-      return true;
-  return false;
-}
-
 } // namespace praetor::actors::sim::apps

@@ -58,7 +58,6 @@ public:
   span lag_of(modify_index applied, instant now) const;
   /// Whether that entry of the present log wrote what the endpoint reads.
   bool was_written_at(modify_index index, endpoint kind) const;
-  bool have_rights_changed(const std::string& token, std::size_t since) const;
 
 private:
   std::vector<instant> commit_times_; // the first is that of index 1

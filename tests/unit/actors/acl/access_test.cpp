@@ -122,9 +122,9 @@ TEST_CASE_FIXTURE(access_fixture,
   };
   expect({put}, false);
   expect({model::acl_policy_put{policy(R"(acl = "read")"), true}}, true);
-  expect({model::acl_remove{model::acl_kind::policy, role.id}}, true);
+  expect({model::acl_remove{model::acl_remove::kind::policy, role.id}}, true);
   expect({model::acl_role_put{role, {}, true}}, true);
-  expect({model::acl_remove{model::acl_kind::role, role.id}}, true);
+  expect({model::acl_remove{model::acl_remove::kind::role, role.id}}, true);
   put.how = model::acl_token_put::kind::update;
   put.roles.clear();
   expect({put}, true);
