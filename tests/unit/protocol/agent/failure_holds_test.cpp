@@ -105,7 +105,9 @@ TEST_CASE_FIXTURE(held_check, "a failed heartbeat waits for the next one") {
   outage();
   holds.await_heartbeat("c", now);
   REQUIRE(is_held());
-  CHECK(timer < now + 26s);
+  run_timer(); // that of the leader test
+  REQUIRE(is_held());
+  CHECK(timer < now + 22s);
   SUBCASE("which fails") {
     beat("critical");
   }
