@@ -67,6 +67,8 @@ std::string conflict_of(const container_service& wanted,
                         const model::local_service* existing,
                         const model::local_state& local) {
   const auto& instance = wanted.definition.service;
+  if (instance.id == "consul") // the leader registers it for each server
+    return id_in_use("service", instance.id);
   for (const auto& check : wanted.definition.checks)
     if (auto other = local.checks.find(check.id);
         other != local.checks.end() &&

@@ -18,6 +18,7 @@ struct container_registry {
   docker::reconciler reconciler;
   model::string_map problems; // as last reported, by container name
   bool is_resolving_token = false;
+  unsigned idle_ticks = 0; // since the last change, reload or retry
 };
 
 namespace {
@@ -28,6 +29,9 @@ constexpr job_kind docker_services_job{
     .advice = "Correct the container's SERVICE_* labels and ports, or set "
               "SERVICE_IGNORE. With ACLs, docker.token needs service:write for "
               "the service."};
+
+// While nothing changes, a comparison can only find what the API has changed.
+constexpr unsigned idle_comparison_ticks = 10;
 
 status register_container(agent_state& state,
                           const model::service_definition& definition,
@@ -86,6 +90,9 @@ void sync_containers(agent_ptr self, bool has_resolved_token = false) {
       {state.node.name, state.node.address, settings.use_container_address,
        settings.token},
       state.local);
+  if (!changes.registrations.empty() || !changes.statuses.empty() ||
+      !changes.problems.empty())
+    registry->idle_ticks = 0;
   for (const auto& id : changes.removals)
     retire(self, id);
   if (!changes.removals.empty())
@@ -122,8 +129,11 @@ void watch_containers(agent_ptr self) {
           [self, registry](const docker::snapshot& engine) {
             if (self->state.containers != registry)
               return;
-            registry->engine = engine;
-            sync_containers(self);
+            const bool is_new =
+                std::exchange(registry->engine, engine) != engine;
+            registry->idle_ticks = is_new ? 0 : registry->idle_ticks + 1;
+            if (is_new || registry->idle_ticks % idle_comparison_ticks == 1)
+              sync_containers(self);
             watch_containers(self);
           },
           [](caf::error&) {}); // the watcher exits only when it is stopped
@@ -146,7 +156,9 @@ void follow_containers(agent_ptr self) {
     auto changes = docker::reconciler().compare({{}, true}, {}, state.local);
     for (const auto& id : changes.removals)
       retire(self, id);
-  } else if (!state.containers && !state.is_stopping && state.context->loop) {
+  } else if (state.containers) {
+    state.containers->idle_ticks = 0;
+  } else if (!state.is_stopping && state.context->loop) {
     state.containers = std::make_shared<container_registry>();
     state.containers->watcher =
         spawn_docker_watcher(self->system(), state.context);

@@ -131,7 +131,7 @@ TEST_CASE_FIXTURE(docker_host, "a bad label is reported without its value") {
 TEST_CASE_FIXTURE(docker_host, "labels take over no service or check") {
   add_foreign(id, true);
   add_foreign("api", false);
-  for (const char* claimed : {"", "api", "api:1"}) {
+  for (const char* claimed : {"", "api", "api:1", "consul"}) {
     web->variables = {{"ID", claimed}, {"CHECK_TCP", "true"}};
     CHECK(sync().problems["web1"].ends_with("is already in use"));
   }

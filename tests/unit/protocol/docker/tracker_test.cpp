@@ -66,6 +66,7 @@ TEST_CASE_FIXTURE(tracking, "a stop counts before the first inspection") {
 
 TEST_CASE_FIXTURE(tracking, "a container's unseen restart ends its stop") {
   emit(event::kind::signaled, 3);
+  inspect(web);
   core.on_disconnected(down, now);
   connect({"a"});
   web.started_at = "later";
