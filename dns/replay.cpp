@@ -117,7 +117,8 @@ bool has_answers_of(std::string_view earlier, std::string_view response,
 }
 
 std::string replay(std::string_view query, transport via, const settings& rules,
-                   std::string_view response, prng& chance) {
+                   std::string_view response, prng& chance,
+                   std::string_view first_address) {
   query_message question;
   if (decode_query(query, question) != decoded::query || !question.has_question)
     return {};
@@ -138,11 +139,18 @@ std::string replay(std::string_view query, transport via, const settings& rules,
   const bool is_service = kind == asked::kind::service ||
                           kind == asked::kind::connect ||
                           kind == asked::kind::ingress;
-  // Address records have no weights. Each host has got its own weighted order,
-  // so the hosts together keep the proportions.
-  if (is_service && (!rules.weighted_order || question.type == type::srv) &&
-      std::ranges::count(answers, type::cname, &record::type) == 0)
-    chance.shuffle(answers);
+  if (std::ranges::count(answers, type::cname, &record::type) == 0) {
+    if (is_service)
+      chance.shuffle(answers);
+    auto first = std::ranges::find_if(answers, [&](const record& answer) {
+      return !first_address.empty() &&
+             first_address ==
+                 std::string(answer.fixed.begin(),
+                             answer.fixed.begin() + answer.fixed_size);
+    });
+    if (first != answers.end())
+      std::rotate(answers.begin(), first, first + 1);
+  }
   message.recursion_available = rules.has_recursors;
   message.extension = question.extension;
   fit(message, via, rules, is_service || kind == asked::kind::prepared);

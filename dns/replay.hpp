@@ -26,8 +26,10 @@ bool has_answers_of(std::string_view earlier, std::string_view response,
                     bool is_sample);
 
 /// Adapts the response to the query's ID, spelling, options and size limit, and
-/// shuffles the instances of a service. Empty if either is malformed.
+/// shuffles the instances of a service. The record with the bytes
+/// `first_address` comes first. Empty if either is malformed.
 std::string replay(std::string_view query, transport via, const settings& rules,
-                   std::string_view response, prng& chance);
+                   std::string_view response, prng& chance,
+                   std::string_view first_address = {});
 
 } // namespace praetor::dns

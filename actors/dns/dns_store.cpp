@@ -22,10 +22,11 @@ dns::outcome render_from(dns_responder_state& state,
 }
 
 std::string replay_for(dns_responder_state& state, const dns_question& question,
-                       const view_content& packet) {
+                       const view_content& packet,
+                       std::string_view first_address = {}) {
   const auto& body = packet.response()->body;
   return body ? dns::replay(*question.packet, question.via, *state.rules, *body,
-                            state.chance)
+                            state.chance, first_address)
               : "";
 }
 
@@ -53,8 +54,9 @@ std::string last_state(dns_responder_state& state, const dns_question& question,
     return rendered;
   request.about.is_service = false;
   const auto packet = store.fall_back_dns(request, now);
-  auto replayed =
-      packet.content ? replay_for(state, question, *packet.content) : "";
+  auto replayed = packet.content ? replay_for(state, question, *packet.content,
+                                              packet.first_address.view())
+                                 : "";
   if (dns::is_name_error(replayed))
     return packet.is_current ? replayed : "";
   const bool is_better =

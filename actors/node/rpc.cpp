@@ -23,6 +23,7 @@ std::shared_ptr<answer_store> make_answer_store(const agent_info& node,
                           .token_ttl = acl.ttl,
                           .denies_when_down =
                               acl.while_down == down_policy::deny,
+                          .forwards_http = !config.http.use_cache,
                           .record_bytes_max = record_bytes_limit(memory_bytes),
                           .seed = random_seed()};
   if (config.default_query_time > span{})

@@ -32,6 +32,7 @@ struct store_settings {
   /// With ACLs, the age beyond which `acl.down_policy` applies.
   span token_ttl = std::chrono::seconds(30);
   bool denies_when_down = false;
+  bool forwards_http = false; // `http_config.use_cache` is false
   /// For blocking queries, when no server can apply its own settings.
   span wait_default = std::chrono::minutes(5);
   span wait_max = std::chrono::minutes(10);
@@ -50,6 +51,7 @@ struct stored_read {
   instant sent_at{};
   view_snapshot base = {}; // the copy that the reply may refer to
   bool is_refresh = false; // no client waits for it
+  bool is_first = false;   // the refresh of a copy without content
 };
 
 /// What the store needs from the servers; see `store_keeper`.
@@ -65,6 +67,7 @@ struct dns_copy {
   view_content_ptr content = {};
   bool is_current = false;
   bool is_sample = false;
+  ip_address first_address = {}; // see `stored_copy::first_addresses`
 };
 
 /// What the file lacks, in ascending order of importance.
@@ -181,6 +184,7 @@ private:
   bool is_covered(const stored_copy& copy) const;
   bool is_covered(const token_state& token) const;
   modify_index known_through(const stored_copy& copy) const;
+  modify_index watched_through(const stored_copy& copy) const;
   instant known_at(const stored_copy& copy) const;
   bool is_behind(const stored_copy& copy) const;
   bool is_current(const stored_copy& copy, instant now) const;
@@ -239,6 +243,7 @@ private:
   modify_index shown_catalog_ = 0;
   modify_index shown_forgotten_ = 0; // of topics that have no copy any more
   modify_index state_index_ = 0;
+  std::uint32_t era_ = 0; // how often the indexes have started over
 
   agent::service_level level_ = agent::service_level::full;
   std::optional<instant> outage_start_;

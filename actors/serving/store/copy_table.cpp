@@ -65,7 +65,8 @@ void copy_table::charge(stored_copy& copy) {
   constexpr std::size_t index_bytes = 256;
   const auto& secret = copy.token->secret;
   const auto own_bytes = sizeof copy + index_bytes + copy.full_key.size() +
-                         (secret ? secret->size() : 0);
+                         (secret ? secret->size() : 0) +
+                         (copy.first_addresses.capacity() * sizeof(ip_address));
   auto content_bytes = copy.content ? bytes_of(*copy.content) : 0;
   if (content_bytes > bytes_max_ / 2) {
     records_.replace(copy.records(), nullptr);

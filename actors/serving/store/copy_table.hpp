@@ -6,6 +6,7 @@
 #include "actors/serving/store/store_request.hpp"
 #include "actors/serving/views/view_content.hpp"
 #include "protocol/base/fair/fair_cache.hpp"
+#include "protocol/base/ip_address.hpp"
 
 namespace praetor::actors {
 
@@ -58,6 +59,11 @@ struct stored_copy {
   /// A view's blocking fetch would report a change; 0: there is none.
   std::uint64_t watch = 0;
   instant watched_at = instant::min(); // when that last began or ended
+  modify_index watched_through = 0;    // see `answer_store::watched_through`
+
+  /// With `weighted_order`, the first address of recent DNS responses. They
+  /// stand in for the weights, which address records lack.
+  std::vector<ip_address> first_addresses;
 
   // -- only for `copy_table`
   client_id share{};

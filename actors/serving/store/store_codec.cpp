@@ -13,6 +13,8 @@ namespace {
 constexpr std::string_view pem_key_label = "PRIVATE KEY";
 // A copy from a file stays current across a restart that takes this long.
 constexpr span restart_time = std::chrono::seconds(30);
+// No copy becomes outdated during an outage, but it may have ended since.
+constexpr span outage_restart_time = std::chrono::hours(1);
 
 // In the order of their bits.
 constexpr bool stored_copy::*flags[] = {
@@ -256,12 +258,12 @@ status answer_store::decode(std::string_view bytes, int format,
   byte_reader input(bytes);
   auto history = agent::read_history(input);
   state_index_ = input.varint();
-  // No copy becomes outdated during an outage.
   const bool was_in_outage = format == 1 || input.boolean();
   if (!history ||
       !decode_copies(input, format, encoded_at,
-                     was_in_outage ||
-                         now - encoded_at <= store_format::restart_time)) {
+                     now - encoded_at <=
+                         (was_in_outage ? store_format::outage_restart_time
+                                        : store_format::restart_time))) {
     lock.unlock();
     clear();
     return fail(errc::corrupt, "its content is malformed");

@@ -6,6 +6,7 @@
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/errors.hpp"
+#include "storage/state/views/instance_sample.hpp"
 
 namespace praetor::actors {
 
@@ -95,6 +96,16 @@ modify_index answer_store::known_through(const stored_copy& copy) const {
   return index;
 }
 
+// A watch that was silent for a round trip after a change was most likely not
+// affected by it. An outage leaves no time to make sure.
+modify_index answer_store::watched_through(const stored_copy& copy) const {
+  return copy.watch != 0 && copy.topic &&
+                 watches_confirmed_ >
+                     std::max(copy.watched_at, copy.topic->seen_at)
+             ? copy.topic->seen
+             : copy.watched_through;
+}
+
 instant answer_store::known_at(const stored_copy& copy) const {
   auto time = copy.confirmed_at;
   if (is_covered(copy) && is_covered(*copy.token) && !copy.is_unverified)
@@ -109,7 +120,8 @@ instant answer_store::known_at(const stored_copy& copy) const {
 bool answer_store::is_behind(const stored_copy& copy) const {
   return copy.topic && copy.through < copy.topic->seen &&
          !(copy.is_sample && copy.kind() == copy_kind::service) &&
-         known_through(copy) < copy.topic->seen;
+         known_through(copy) < copy.topic->seen &&
+         !(outage_start_ && watched_through(copy) >= copy.topic->seen);
 }
 
 bool answer_store::is_current(const stored_copy& copy, instant now) const {
@@ -170,8 +182,8 @@ answer_store::begin(stored_read& read, remote_request& rpc, instant now) {
   if (auto* copy = copies_.find(*read.token, request.key)) {
     count_read(*copy, now);
     const auto age = std::max(now - notices_confirmed_, span{});
-    if (request.index == 0 && age <= request.max_age &&
-        may_answer(*copy, now)) {
+    if (!settings_.forwards_http && request.index == 0 &&
+        age <= request.max_age && may_answer(*copy, now)) {
       auto hit = snapshot_of(*copy);
       if (hit.source)
         hit.source->last_contact_ms =
@@ -219,6 +231,17 @@ void answer_store::add_base(stored_read& read, stored_copy& copy,
   }
   copies_.unpack(copy);
   read.base.content = copy.content;
+  // Another form of the service has most of its records.
+  if (is_service && !copy.content)
+    for (const auto* other : copy.topic->copies)
+      if (const auto records = other->records();
+          records && other->token == copy.token &&
+          records->size() <= storage::whole_service_max &&
+          other->key().starts_with("h/v1/health/")) {
+        read.base.content = other->content;
+        read.base.misfits = 1;
+        break;
+      }
   // A server keeps no earlier versions of a sample.
   if (copy.is_sample)
     read.base.misfits = std::max(read.base.misfits, 1);
@@ -332,6 +355,7 @@ std::optional<view_snapshot> answer_store::fall_back(const stored_read& read,
   count_read(*copy, now);
   auto found = snapshot_of(*copy);
   found.through = known_through(*copy);
+  found.era = era_;
   found.rights.valid_until =
       std::min(found.rights.valid_until, token.valid_until);
   if (found.content && copy->key() != request.key)
@@ -357,6 +381,10 @@ dns_copy answer_store::fall_back_dns(const store_request& request,
   wake_by(now + steady_pause_max);
   count_read(*copy, now);
   dns_copy found{copy->content, is_current(*copy, now), copy->is_sample};
+  if (auto& samples = copy->first_addresses; !samples.empty()) {
+    found.first_address = samples.front();
+    std::ranges::rotate(samples, samples.begin() + 1);
+  }
   if (!copy->is_sample)
     show(copy->about, copy->topic, copy->changed_at, now);
   copies_.trim();

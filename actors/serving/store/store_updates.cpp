@@ -36,6 +36,16 @@ bool has_host_names(const model::record_set& records) {
   return found;
 }
 
+void note_first_address(stored_copy& copy, std::string_view response) {
+  constexpr std::size_t samples_max = 128;
+  const auto addresses = dns::addresses_in(response);
+  auto& samples = copy.first_addresses;
+  if (samples.size() == samples_max)
+    samples.erase(samples.begin());
+  if (addresses.size() > 1)
+    samples.push_back(addresses.front());
+}
+
 // Each kind of copy has its own share, so that a scan of keys or a flood of
 // unknown names does not displace the same client's services. Any token works
 // without ACLs and on some routes, so those have one share.
@@ -129,6 +139,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
     wake_by(now);
   fetched.through = std::min(
       std::max({facts.read_from, facts.min_index, changed_at}), state_index);
+  fetched.era = era_;
   if (!is_worth_a_copy(response)) {
     auto* gone = copies_.find(*read.token, request.key);
     if (gone && ((response.status == 403 &&
@@ -227,13 +238,13 @@ void answer_store::end_refresh(const stored_read& read, bool has_succeeded,
   if (copy == nullptr)
     return;
   copy->is_refreshing = false;
-  copy->has_failed = !has_succeeded || !copy->content;
-  if (copy->has_failed || read.base.content)
-    copy->refreshed_at = read.sent_at;
   if (has_succeeded && copy->kind() == copy_kind::service)
     drop_packets(*copy);
   if (!is_steady(*copy, now) || copy->is_sample)
     copies_.pack(*copy);
+  copy->has_failed = !has_succeeded || !copy->content;
+  if (copy->has_failed || !read.is_first)
+    copy->refreshed_at = read.sent_at;
   review(*copy, now);
 }
 
@@ -306,6 +317,8 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
       review(*copy, now);
     }
   }
+  if (copy && dns_.weighted_order)
+    note_first_address(*copy, reply.bytes);
   if (read.is_refresh)
     end_refresh(read, is_needed && copy && facts.state_index, now);
   copies_.trim();
@@ -336,7 +349,7 @@ void answer_store::note_shown(modify_index index) {
 void answer_store::reset_indexes() {
   copies_.each([&](stored_copy& copy) {
     settle(copy);
-    copy.through = copy.changed_at = 0;
+    copy.through = copy.changed_at = copy.watched_through = 0;
     copy.is_outdated = true;
     copy.refreshed_at = instant::min();
     if (copy.topic)
@@ -344,6 +357,7 @@ void answer_store::reset_indexes() {
   });
   shown_ = shown_keys_ = shown_prefixes_ = shown_catalog_ = 0;
   shown_forgotten_ = state_index_ = 0;
+  ++era_;
   quiet_until_ = {};
   grants_.forget_indexes();
   notices_.clear();

@@ -44,6 +44,15 @@ std::size_t size_of(const view_content& content) {
   return response.body ? response.body->size() : 0;
 }
 
+// The idle copies of a topic that keeps changing share four reads per second.
+span idle_spacing(const stored_copy& copy, instant now) {
+  if (now - copy.read_at > polled_time ||
+      size_of(*copy.content) > rare_bytes_max)
+    return rare_spacing;
+  return std::clamp<span>(250ms * static_cast<int>(copy.topic->copies.size()),
+                          steady_spacing, rare_spacing);
+}
+
 } // namespace
 } // namespace store_timing
 
@@ -75,10 +84,15 @@ bool answer_store::is_kept_current(const stored_copy& copy, instant now) const {
     return copy.content || copy.kind() == copy_kind::service;
   const bool is_followed =
       (copy.topic && notices_.is_supported()) || copy.about.resolves_token;
-  return settings_.outage.serve_stale &&
-         now - copy.read_at <= (is_followed ? followed_time : polled_time) &&
+  if (!settings_.outage.serve_stale)
+    return false;
+  if (copy.content && copy.rights.generation != token.generation)
+    return now - copy.read_at <= followed_time;
+  const auto idle_time = now - copy.read_at;
+  return idle_time <= (is_followed ? followed_time : polled_time) &&
          (copy.kind() == copy_kind::service ||
-          (copy.content && size_of(*copy.content) <= rare_bytes_max));
+          (copy.content && (size_of(*copy.content) <= rare_bytes_max ||
+                            (idle_time <= polled_time && is_behind(copy)))));
 }
 
 std::optional<answer_store::refresh_need>
@@ -96,21 +110,31 @@ answer_store::need_of(const stored_copy& copy, instant now) const {
     return at_once;
   if (copy.watch != 0)
     return std::nullopt;
+  const bool is_in_demand = copy.read_at > copy.refreshed_at;
   // Until it is read again, it could not answer in an outage.
   if (is_behind(copy) && !copy.is_spare && copy.kind() != copy_kind::dns)
-    return refresh_need{std::max(at_once.due, copy.watched_at + steady_spacing),
-                        true};
+    return refresh_need{
+        std::max(
+            {at_once.due, copy.watched_at + steady_spacing,
+             copy.refreshed_at +
+                 (is_in_demand ? steady_spacing : idle_spacing(copy, now))}),
+        is_in_demand};
   if (now < copy.watched_at + watch_pause)
     return refresh_need{copy.watched_at + watch_pause};
   if (copy.is_unverified)
     return at_once;
   if (copy.is_outdated || is_behind(copy))
-    return steady && !copy.has_failed
+    return steady && is_in_demand && !copy.has_failed
                ? refresh_need{copy.refreshed_at + steady_spacing, true}
                : in_turn;
   if (copy.is_sample && copy.kind() == copy_kind::dns)
     return in_turn;
-  if (copy.topic ? notices_.is_supported() : copy.is_negative)
+  // Some responses also depend on other topics.
+  const bool is_announced =
+      copy.about.has_key_values || now - copy.read_at > polled_time ||
+      (copy.about.is_exact &&
+       !(copy.kind() == copy_kind::dns && copy.has_aliases));
+  if (copy.topic ? notices_.is_supported() && is_announced : copy.is_negative)
     return std::nullopt;
   return refresh_need{std::max(in_turn.due, copy.confirmed_at + rare_spacing)};
 }
@@ -256,6 +280,7 @@ void answer_store::set_level(agent::service_level level, instant now) {
       std::exchange(has_lost_servers_, false) ||
       now - outage_start_.value_or(now) >= election_time;
   outage_start_.reset();
+  paced_until_ = now; // all agents return at the same time
   copies_.each([&](stored_copy& copy) {
     settle(copy);
     copy.is_unverified = copy.is_unverified || may_be_recovered;
@@ -290,8 +315,10 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
   auto request = store_request_for(std::string(copy.key()), dns_);
   if (!request)
     return;
-  stored_read read{
-      .request = *std::move(request), .token = copy.token, .is_refresh = true};
+  stored_read read{.request = *std::move(request),
+                   .token = copy.token,
+                   .is_refresh = true,
+                   .is_first = !copy.content};
   const auto& secret = read.request.token = copy.token->secret.value_or("");
   read.request.client = copy.share;
   start(read, now);
@@ -299,12 +326,16 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
   ++running_refreshes_;
   const request_plan plan{.sent_for = request_plan::purpose::refresh};
   if (copy.kind() == copy_kind::dns) {
+    constexpr std::size_t datagram_bytes_max = 4096;
+    const bool needs_tcp =
+        copy.content &&
+        store_timing::size_of(*copy.content) > datagram_bytes_max;
     remote_question query{dns::query_for_key(copy.key().substr(1)),
-                          dns::transport::udp, dns_, secret};
+                          needs_tcp ? dns::transport::tcp : dns::transport::udp,
+                          dns_, secret};
     query.rules.has_recursors = false;
     query.plan = plan;
     query.service = read.request.service;
-    read.base.content = copy.content;
     work.queries.emplace_back(std::move(read), std::move(query));
     return;
   }

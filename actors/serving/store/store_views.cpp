@@ -25,6 +25,7 @@ void answer_store::end_fetch(const stored_read& read, std::uint64_t ticket,
   if (copy == nullptr || copy->watch != ticket)
     return;
   settle(*copy);
+  copy->watched_through = watched_through(*copy);
   copy->watch = 0;
   copy->watched_at = now;
   review(*copy, now);
@@ -58,7 +59,8 @@ bool answer_store::allows(const stored_read& read, const view_snapshot& version,
     return false;
   const auto& request = read.request;
   const auto* topic = copies_.find(request.about.topic);
-  if (request.is_internal || !topic || version.through >= topic->seen)
+  if (request.is_internal || !topic ||
+      (version.era == era_ ? version.through : 0) >= topic->seen)
     return true;
   const auto* copy = copies_.find(*read.token, request.key);
   return copy && copy->content && copy->content->equals(*version.content) &&

@@ -405,7 +405,8 @@ void agent_view::on_cached_failure(const pending_fetch& fetch,
 
 void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
                               instant now) {
-  // New permissions, or another server's certificate, raise no index.
+  // Another server's certificate raises no index, nor do new permissions at a
+  // server before 0.6.0.
   // An evicted view has only its stamp to compare.
   bool is_changed = snapshot_.content ? snapshot_.content != reply.content
                                       : !snapshot_.stamp.empty() &&

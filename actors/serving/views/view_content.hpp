@@ -56,6 +56,7 @@ struct view_snapshot {
   std::string scope;      // empty: the token needs its own subscription
   copy_rights rights;
   modify_index through = 0; // see `stored_copy`
+  std::uint32_t era = 0;    // of the log that `through` refers to
   /// The patches in a row that were for another version of the records.
   int misfits = 0;
 

@@ -68,13 +68,12 @@ instant judge::admitted_time(const sent_lookup& request,
                   : request.sent;
 }
 
-void judge::check(const sent_lookup& request, answer& received) {
+void judge::check(const sent_lookup& request, const answer& received) {
   const auto& query = request.query;
   const auto& past = site_.past;
   ++site_.report.answers;
   auto time = admitted_time(request, received);
   const revision_pair admitted{past.data.at(time), past.rights.at(time)};
-  received.rights = admitted.rights;
   auto& memory = memory_of(query.host);
   const bool is_same_era = memory.era == request.era;
   if (is_same_era && query.kind != endpoint::dns)
@@ -86,7 +85,6 @@ void judge::check(const sent_lookup& request, answer& received) {
     blame(request, received, admitted);
     return;
   }
-  received.rights = shown->rights;
   if (!is_same_era)
     return;
   auto& rights = memory.rights[query.token];

@@ -29,8 +29,6 @@ struct answer {
   modify_index index = 0;
   span age{};                   // that its headers admit
   bool is_marked_stale = false; // by X-Consul-Effective-Consistency
-  // -- set by the judge
-  std::size_t rights = 0; // the oldest revision that explains it
 };
 
 class judge {
@@ -38,7 +36,7 @@ public:
   explicit judge(site& where) : site_(where) {}
 
   sent_lookup begin(const lookup& query);
-  void check(const sent_lookup& request, answer& received);
+  void check(const sent_lookup& request, const answer& received);
   /// Checks two answers to one query. Returns false if a program takes the
   /// second for a repetition of the first.
   bool is_news(const lookup& query, const answer& previous,

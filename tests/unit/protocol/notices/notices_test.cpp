@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
+
 namespace praetor::notices::notices_test {
 
 using namespace std::chrono_literals;

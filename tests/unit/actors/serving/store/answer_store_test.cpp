@@ -383,4 +383,79 @@ TEST_CASE_FIXTURE(followed_host, "copies are read again with new permissions") {
   CHECK(find("/v1/kv/a?stale") == "more");
 }
 
+TEST_CASE_FIXTURE(followed_host, "a large copy outlives a wider policy") {
+  put(web, std::string(300'000, 'x'));
+  grant = {8};
+  reply("true", ++index);
+  run(3s);
+  CHECK(find(web) == body);
+}
+
+TEST_CASE_FIXTURE(followed_host,
+                  "a busy service costs its idle readers little") {
+  constexpr int readers = 100;
+  for (int i = 0; i < readers; ++i)
+    put(std::string(web) + "&tag=" + std::to_string(i), body);
+  for (int i = 0; i < 100; ++i) {
+    change(web_topic, std::to_string(i));
+    put(web, body, index);
+    run(100ms);
+  }
+  CHECK(refreshes <= readers);
+  run(20s);
+  CHECK(find(std::string(web) + "&tag=7") == "99");
+}
+
+TEST_CASE_FIXTURE(followed_host, "a response that spans topics is polled") {
+  const auto* const target = "/v1/catalog/services?stale&node-meta=rack:a";
+  put(target, body);
+  body = "second";
+  run(30s);
+  CHECK(find(target) == "second");
+}
+
+TEST_CASE_FIXTURE(followed_host, "http_config.use_cache = false forwards") {
+  settings.forwards_http = true;
+  start();
+  put(web, body);
+  run(1s);
+  for (int i = 0; i < 2 * steady_reads_min; ++i)
+    CHECK(local(web) == "none");
+}
+
+TEST_CASE_FIXTURE(followed_host, "a watch that stayed silent keeps its copy") {
+  const auto* const target = "/v1/catalog/service/web?stale&index=1";
+  put(target, "instances");
+  auto watch = begin(target);
+  answers->begin_fetch(watch, 1, now);
+  run(5s);
+  put(web, "a check has failed", ++index);
+  run(300ms);
+  answers->end_fetch(watch, 1, now);
+  answers->set_level(agent::service_level::none, now);
+  CHECK(find(target) == "instances");
+}
+
+TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
+  const auto read = begin(web);
+  const auto version =
+      answers->complete(read, reply("old", 90), now).value_or(view_snapshot());
+  answers->forget_indexes();
+  CHECK(answers->allows(read, version, {}, now));
+  put("/v1/catalog/service/web", "new", 9);
+  CHECK_FALSE(answers->allows(read, version, {}, now));
+}
+
+TEST_CASE_FIXTURE(host, "a file from an old outage denies nothing") {
+  put(web, "[]");
+  answers->set_level(agent::service_level::none, now);
+  save();
+  now += 10min;
+  start();
+  CHECK(find(web) == "[]");
+  now += 24h;
+  start();
+  CHECK(find(web) == "none");
+}
+
 } // namespace answer_store_test
