@@ -48,6 +48,8 @@ def counts(binary, home):
     server = start_server(binary, home)
     agent = start_agent(binary, home, server)
     app, host = Token(server, "app"), random_address()
+    # After a later policy, the agent would repeat a query to check its token.
+    local = Token(server, "local")
     statuses(server, f"{KEY}?raw", 30, app.headers, host)
     statuses(server, f"{KEY}?raw&index=1", 4, app.headers, host)
     statuses(agent, f"{KEY}?raw", 20, app.headers)
@@ -63,7 +65,6 @@ def counts(binary, home):
     equal(row_of(server, host, "Hosts")["Requests"], 43)
     equal(row_of(server, "server")["DNSQueries"], 1)
 
-    local = Token(server, "local")
     statuses(agent, "/v1/agent/services", 250, local.headers)
     until("the agent's report",
           lambda: row_of(server, "local").get("Requests", 0) >= 100, 60, 0.5)

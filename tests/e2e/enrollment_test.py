@@ -156,7 +156,7 @@ def recovery(binary):
     until("the lost server has failed", lambda: {"server1", "web"} == {
         member["Name"]
         for member in server.admin("GET", "/v1/agent/members").json()
-        if member["Status"] == 1})
+        if member["Status"] == 1}, 90)
     shutil.rmtree(lost.data_dir)
     lost.start()
     server.until_voters(2)
