@@ -4,13 +4,10 @@ themselves, and the effects of their results."""
 
 import os
 import pathlib
-import shutil
 import signal
-import subprocess
 import time
-import uuid
 
-from node import (check, contains, DEADLINE, equal, main, Node,
+from node import (check, contains, equal, main, Node,
                   random_address, run, Skipped, test, until)
 from peers import Certificates, Engine, Http2, Listener, Udp, Web
 
@@ -25,16 +22,8 @@ def agent(binary, *checks, flags=(), environment=None, **settings):
     settings["checks"] = [{"id": name, "name": name, "interval": EVERY,
                            **fields} for name, fields in checks]
     node = Node(binary, *flags, config=settings)
-    before = {name: os.environ.get(name) for name in environment or {}}
-    os.environ.update(environment or {})
-    try:
-        return node.start()
-    finally:
-        for name, value in before.items():
-            if value is None:
-                del os.environ[name]
-            else:
-                os.environ[name] = value
+    node.environment.update(environment or {})
+    return node.start()
 
 
 def states(node):
@@ -399,59 +388,6 @@ def docker_missing(binary, home):
                  environment={"DOCKER_HOST": f"unix://{home}/none.sock"})
     contains(until_probed(node, "c"), "create exec failed for container x: "
              f"dial unix {home}/none.sock: connect: no such file")
-
-
-def docker(*args, **options):
-    return subprocess.run(["docker", *args], check=True, capture_output=True,
-                          timeout=DEADLINE, **options).stdout.decode().strip()
-
-
-@test("Docker checks run in a container of a real engine", extended=True)
-def docker_real(binary, home):
-    if not shutil.which("docker"):
-        raise Skipped("docker is not installed")
-    try:
-        docker("info")
-    except subprocess.SubprocessError:
-        raise Skipped("the Docker engine does not run") from None
-    busybox = shutil.which("busybox")
-    if not busybox or b"dynamic" in subprocess.run(
-            ["file", "-L", busybox], capture_output=True, check=False).stdout:
-        raise Skipped("busybox-static is not installed")
-    root = home / "root" / "bin"
-    root.mkdir(parents=True)
-    for name in ("busybox", "sh", "sleep", "cat", "echo"):
-        shutil.copy(busybox, root / name)
-    packed = subprocess.run(["tar", "-C", home / "root", "-c", "."],
-                            check=True, capture_output=True).stdout
-    tag = f"praetor-check-{uuid.uuid4().hex[:8]}"
-    docker("import", "-", tag, input=packed)
-    try:
-        held = docker("run", "-d", "--network=none", tag, "/bin/sleep", "600")
-        try:
-            use_container(binary, held)
-        finally:
-            docker("rm", "-f", held)
-    finally:
-        docker("rmi", "-f", tag)
-
-
-def use_container(binary, held):
-    def inside(text):
-        return {"docker_container_id": held, "args": ["/bin/sh", "-c", text]}
-
-    node = agent(binary, ("good", inside("echo from the inside")),
-                 ("warn", inside("echo hm >&2; exit 1")),
-                 ("bad", inside("exit 2")), flags=SCRIPTS)
-    until_states(node, good="passing", warn="warning")
-    contains(output(node, "good"), "from the inside")
-    contains(output(node, "warn"), "hm")
-    docker("pause", held)
-    until_output(node, "good", "is paused or stopped")
-    docker("unpause", held)
-    until_states(node, good="passing")
-    docker("kill", held)
-    until_output(node, "good", "exec failed since container")
 
 
 @test("a unit of systemd is looked at, and its absence is told", extended=True)

@@ -21,7 +21,7 @@ from builds import (
     succeed,
 )
 from enrolled import Host
-from node import LIBC, Skipped, check, equal, main, test, until
+from node import LIBC, Node, Skipped, check, equal, main, test, until
 
 NEW_NETWORK_AND_MOUNTS = 0x40020000
 MANUAL = SOURCES.parents[2] / "docs" / "docker.md"
@@ -67,6 +67,38 @@ class Dockerd:
     def run(self, name, *flags):
         flags += (f"--name={name}", f"--hostname={name}", "--publish=80")
         self("run", "-d", "--env=SERVICE_NAME=web", *flags, "web")
+
+
+def check_exec_probes(binary, docker):
+    """Docker checks run their programs in a container."""
+    docker("run", "-di", "--name=shell", "--network=none", "web", "/bin/sh")
+    node = Node(binary, "-enable-script-checks")
+    node.environment["DOCKER_HOST"] = docker.socket
+    node.start()
+
+    def expect(name, status, output):
+        def has_result():
+            found = node.get("/v1/agent/checks")[name]
+            return found["Status"] == status and output in found["Output"]
+
+        until(f"{name} is {status} with {output!r}", has_result)
+
+    for name, script, status in (
+        ("good", "echo inside", "passing"),
+        ("warn", "echo inside >&2; exit 1", "warning"),
+        ("bad", "echo inside; exit 2", "critical"),
+    ):
+        probe = {"Name": name, "DockerContainerID": "shell", "Interval": "1s"}
+        probe["Args"] = ["/bin/sh", "-c", script]
+        node.put("/v1/agent/check/register", probe)
+        expect(name, status, "inside")
+    docker("pause", "shell")
+    expect("good", "critical", "is paused or stopped")
+    docker("unpause", "shell")
+    expect("good", "passing", "inside")
+    docker("kill", "shell")
+    expect("good", "critical", "exec failed since container")
+    node.stop()
 
 
 def balanced_response():
@@ -216,6 +248,7 @@ def _(binary, home):
     with contextlib.closing(Dockerd(home)) as docker:
         docker.start("--live-restore")
         docker.load_image(web)
+        check_exec_probes(binary, docker)
         trial = Trial(binary, docker)
         with running(
             consul_template,

@@ -115,8 +115,10 @@ class Output:
 def clean_environment(**more):
     """The environment without the settings of the user who runs the tests."""
     kept = {name: value for name, value in os.environ.items()
-            if not name.startswith(("CONSUL_", "PRAETOR_", "VAULT_"))
+            if not name.startswith(("CONSUL_", "PRAETOR_", "VAULT_", "DOCKER_"))
             or name == "PRAETOR_LOOPS"}
+    # The default is the machine's own engine.
+    kept["DOCKER_HOST"] = "unix:///nonexistent/docker.sock"
     kept.update(more)
     return kept
 
