@@ -17,11 +17,18 @@ using model::string_map;
 constexpr span check_interval_default = std::chrono::seconds(10);
 
 // Applications have variables such as SERVICE_ACCOUNT_KEY for their own use.
-bool is_secret_name(const std::string& key) {
-  for (const char* word : {"password", "secret", "token", "credential"})
+bool is_secret_variable(const std::string& key, std::string_view value) {
+  for (const char* word :
+       {"password", "passwd", "passphrase", "secret", "token", "credential"})
     if (key.find(word) != std::string::npos)
       return true;
-  return key.ends_with("key") || key.ends_with("pass");
+  // Tags and the paths of checks may quote a URL, but do not begin with one.
+  const auto scheme_end = value.find("://");
+  const bool is_url_with_user =
+      scheme_end < value.find_first_of("/,= ") &&
+      value.find('@', scheme_end) < value.find('/', scheme_end + 3);
+  return is_url_with_user || key.ends_with("key") || key.ends_with("pass") ||
+         key.ends_with("pwd");
 }
 
 // The settings by port, with lowercase keys. The empty port has the defaults.
@@ -30,7 +37,7 @@ std::map<std::string, string_map> settings_by_port(const container& source) {
   for (const auto* pairs : {&source.variables, &source.labels})
     for (const auto& [name, value] : *pairs) {
       auto key = lower_case(name);
-      if (pairs == &source.variables && is_secret_name(key))
+      if (pairs == &source.variables && is_secret_variable(key, value))
         continue;
       auto digits = key.find_first_not_of("0123456789");
       if (digits != 0 && digits != std::string::npos && key[digits] == '_')
@@ -246,6 +253,9 @@ result<std::vector<container_service>> services_of(const std::string& id,
       return service.failure();
     services.push_back(*std::move(service));
   }
+  if (services.empty() && !names_service({}, defaults))
+    return bad_input("no port that its labels name is reachable; they must "
+                     "name the container's port, not the host's");
   return services;
 }
 

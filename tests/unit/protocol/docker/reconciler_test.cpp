@@ -98,6 +98,26 @@ TEST_CASE_FIXTURE(docker_host, "labels give tags and metadata, not secrets") {
         string_map{{"zone", "y"}, {container_key, "b"}, {started_key, ""}});
 }
 
+TEST_CASE_FIXTURE(docker_host, "a database's password is not metadata") {
+  web->variables = {{"DB_PASSWD", "s"},
+                    {"DB_PWD", "s"},
+                    {"DB_URL", "postgres://app:s@db/app"},
+                    {"DOCS", "https://wiki/@web"},
+                    {"OWNER", "web@example.com"}};
+  auto instance = sync().registrations.at(0).definition.service;
+  CHECK(instance.meta == string_map{{"docs", "https://wiki/@web"},
+                                    {"owner", "web@example.com"},
+                                    {container_key, "b"},
+                                    {started_key, ""}});
+}
+
+TEST_CASE_FIXTURE(docker_host, "a name for the host's port is reported") {
+  web->labels = {{"9000_NAME", "web"}};
+  CHECK(sync().problems.contains("web1"));
+  web->labels = {{"NAME", "web"}, {"80_IGNORE", "1"}};
+  CHECK(sync().problems.empty());
+}
+
 TEST_CASE_FIXTURE(docker_host, "labels define checks of the instance") {
   auto https = check_of({{"CHECK_HTTPS", "/up"},
                          {"CHECK_HTTPS_METHOD", "HEAD"},
