@@ -107,6 +107,20 @@ def steady(binary, home):
     until("a denial", lambda: status(client, f"{DB}?stale", app) == 403)
 
 
+@test("a lookup right after a registration has it, also through a follower")
+def own_writes(binary, home):
+    cluster = Cluster(binary, home)
+    leader = cluster.leader()
+    for name in "abcd":
+        client = Node(binary, f"-node={name}", f"-retry-join={leader.address}",
+                      data_dir=home / name).start()
+        for number in range(1, 151):
+            address = f"127.9.0.{number}"
+            client.put("/v1/agent/service/register",
+                       {"Name": name, "Address": address})
+            equal(addresses(client, name), {address})
+
+
 @test("repeated reads equal the server's, and use_cache = false forwards")
 def repeated(binary, home):
     server = start_server(binary, home)

@@ -25,7 +25,7 @@ error error_of(const remote_reply& rejection) {
 model::outcome outcome_for_agent(const model::outcome& outcome) {
   const auto& failure = outcome.failure;
   if (failure.code == errc::ok)
-    return {.accepted = outcome.accepted};
+    return {.index = outcome.index, .accepted = outcome.accepted};
   return {.accepted = false,
           .failure =
               error_for_agent(failure.code == errc::denied, failure.text)};
