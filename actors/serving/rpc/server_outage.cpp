@@ -81,10 +81,11 @@ void note_status(server_client_ptr self, const node_id& id,
   if (status.is_current && status.level != service_level::none) {
     auto& contact = state.readers->raft;
     contact.set_last_contact(std::max(contact.last_contact(), sent_at));
-    state.store->note_contact(
-        sent_at, id == state.polled_server
-                     ? std::optional(sent_at + state.selector.silence_max(id))
-                     : std::nullopt);
+    if (id == state.selector.chosen() || id == state.polled_server)
+      state.store->note_contact(
+          sent_at, id == state.polled_server
+                       ? std::optional(sent_at + state.selector.silence_max(id))
+                       : std::nullopt);
   }
   run_selector(self);
   if (status.level != service_level::none && id == state.selector.chosen())
@@ -299,6 +300,8 @@ void run_selector(server_client_ptr self) {
     log::info("agent.client: switching servers, because the current one does "
               "not respond, is behind or has no leader: from={} to={}",
               state.servers.at(former).address, state.chosen().address);
+  if (state.store && !output.abandoned.empty())
+    state.store->note_switch(now);
   leave_servers(self, output);
   discard_if_revoked(self);
   report_outage(self);

@@ -150,6 +150,8 @@ public:
   /// A server was current at `sent_at`. If it holds the poll, its silence means
   /// nothing until `quiet_until`.
   void note_contact(instant sent_at, std::optional<instant> quiet_until);
+  /// The blocking queries are on their way to another server.
+  void note_switch(instant now);
   void set_level(agent::service_level level, instant now);
   agent::service_level level() const;
   /// At the start and after a reload. The token's copies can then be refreshed.

@@ -263,6 +263,11 @@ void answer_store::note_contact(instant sent_at,
   }
 }
 
+void answer_store::note_switch(instant now) {
+  const std::scoped_lock lock(mutex_);
+  contact_start_ = now;
+}
+
 void answer_store::set_level(agent::service_level level, instant now) {
   constexpr span election_time = std::chrono::seconds(5);
   const std::scoped_lock lock(mutex_);

@@ -200,11 +200,12 @@ std::vector<finding> readers::compare() const {
   const auto& past = site_.past;
   for (const auto& caller : readers_) {
     // A watcher learns that its token was rotated only with its next response.
-    auto query = caller.query;
-    if (caller.kind != style::poller &&
-        !past.rights.latest().contains(query.token))
-      query.token = site_.token_of(caller.holder);
-    auto right = right_answer(query, past.data.latest(), past.rights.latest());
+    const auto& query = caller.query;
+    auto rights = past.rights.size() - 1;
+    while (caller.kind != style::poller && rights > 0 &&
+           !past.rights[rights].contains(query.token))
+      --rights;
+    auto right = right_answer(query, past.data.latest(), past.rights[rights]);
     if (!caller.believed || caller.has_error)
       findings.push_back({"a caller gets errors", query.describe()});
     else if (!agrees(query, caller.believed->content, right))
