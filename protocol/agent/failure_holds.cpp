@@ -127,7 +127,7 @@ void failure_holds::on_leader_test(const std::string& id, instant sent_at,
 
 // A program that reports only changes will not take its failure back.
 bool failure_holds::heartbeat::is_regular() const {
-  return repetitions >= heartbeat_repetitions_min &&
+  return (test_interval || repetitions >= heartbeat_repetitions_min) &&
          period() >= heartbeat_gap_min && period() <= heartbeat_gap_max;
 }
 
@@ -136,8 +136,8 @@ void failure_holds::await_heartbeat(const std::string& id, instant now) {
   if (found == heartbeats_.end() || outage_start_)
     return;
   const auto& beat = found->second;
-  const auto overdue =
-      beat.last + beat.period() + (beat.period() / 4) + recheck_interval;
+  const auto overdue = (beat.test_interval ? now : beat.last) + beat.period() +
+                       (beat.period() / 4) + recheck_interval;
   if (beat.is_regular() && overdue > now)
     begin(id, {overdue}, hold_kind::heartbeat);
 }

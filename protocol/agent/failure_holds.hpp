@@ -60,6 +60,10 @@ public:
   /// A client's report to a TTL check, whose status was `before`.
   void on_heartbeat(const std::string& id, const std::string& before,
                     const std::string& status, instant now);
+  /// The client reports only changes, but tests this often.
+  void set_test_interval(const std::string& id, span interval) {
+    heartbeats_[id].test_interval = interval;
+  }
   /// The check was removed or replaced, or its TTL has expired.
   void forget(const std::string& id);
 
@@ -82,8 +86,11 @@ private:
     span gap{};
     span previous_gap{};
     int repetitions = 0; // of the same status
+    std::optional<span> test_interval = {};
 
-    span period() const { return std::max(gap, previous_gap); }
+    span period() const {
+      return test_interval.value_or(std::max(gap, previous_gap));
+    }
     bool is_regular() const;
   };
 

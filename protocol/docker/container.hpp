@@ -30,6 +30,7 @@ struct container {
   std::string started_at;  // tells the runs of one container apart
   bool is_running = false; // and neither paused nor waiting for a restart
   health_state health = health_state::none;
+  span health_interval = std::chrono::seconds(30);
   int stop_signal = term_signal;
   std::optional<span> stop_timeout;
   bool uses_host_network = false;

@@ -102,16 +102,17 @@ bool is_current(const model::service_definition& wanted,
 // A restarted engine reports its surviving containers as starting, so that
 // state changes nothing. A new run begins with a new, critical check.
 void mirror_health(const wanted_service& wanted,
-                   const model::local_state& local,
-                   model::string_map& statuses) {
+                   const model::local_state& local, service_changes& changes) {
   if (wanted.source->health == health_state::none ||
       wanted.source->health == health_state::starting)
     return;
   const auto& mirror = wanted.service.definition.checks.back();
   if (auto check = local.checks.find(mirror.id);
       check != local.checks.end() &&
-      check->second.record.status != mirror.status)
-    statuses[mirror.id] = mirror.status;
+      check->second.record.status != mirror.status) {
+    changes.statuses[mirror.id] = mirror.status;
+    changes.health_intervals[mirror.id] = wanted.source->health_interval;
+  }
 }
 
 } // namespace
@@ -149,7 +150,7 @@ service_changes reconciler::compare(const snapshot& engine,
       continue;
     }
     if (existing) {
-      mirror_health(claim, local, changes.statuses);
+      mirror_health(claim, local, changes);
       if (!definition.checks.empty() &&
           definition.checks.front().deregister_after > span{})
         expiring_[id] = run_of(definition.service);

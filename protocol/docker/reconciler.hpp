@@ -16,8 +16,9 @@ struct registration {
 
 /// The agent applies these in order.
 struct service_changes {
-  std::set<std::string> removals; // service IDs
-  model::string_map statuses;     // by check ID
+  std::set<std::string> removals;               // service IDs
+  model::string_map statuses;                   // by check ID
+  std::map<std::string, span> health_intervals; // of the same checks
   std::vector<registration> registrations;
   model::string_map problems; // by container name
 };

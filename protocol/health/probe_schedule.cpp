@@ -35,7 +35,8 @@ void probe_schedule::recheck(instant now) {
 bool probe_schedule::is_decisive(const check& subject, bool is_failure) const {
   const auto& rules = subject.rules();
   return is_failure ? has_result_ && rules.failures_before_critical <= 1
-                    : !has_result_ || rules.success_before_passing <= 1;
+                    : !has_result_ || has_failed_early_ ||
+                          rules.success_before_passing <= 1;
 }
 
 bool probe_schedule::awaits_success(const check& subject) const {
@@ -82,11 +83,14 @@ probe_schedule::on_result(check& subject, probe_result found, instant now) {
   if (is_listening_ && subject.status() == model::check_status::passing &&
       is_refused(found) && returns_.take(early_return_rate, now))
     retries_left_ = quick_retries;
-  if (was_recheck && !is_failure)
+  if ((was_recheck || has_failed_early_) && !is_failure)
     subject.excuse_failures();
   std::optional<change> news;
   if (is_regular || is_decisive(subject, is_failure) ||
       (was_recheck && (!is_failure || !has_result_))) {
+    has_failed_early_ = is_failure && !is_regular &&
+                        (has_failed_early_ ||
+                         subject.status() != model::check_status::critical);
     news = subject.on_result(std::move(found), now);
     if (!is_regular && !was_recheck)
       subject.keep_phase();

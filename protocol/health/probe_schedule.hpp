@@ -76,6 +76,8 @@ private:
   bool is_listening_ = false;
   bool has_listener_changed_ = false; // during the running probe
   bool has_result_ = false;
+  // No regular probe has confirmed the failure, so one success ends it.
+  bool has_failed_early_ = false;
 };
 
 } // namespace praetor::health

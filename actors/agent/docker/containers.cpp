@@ -97,6 +97,8 @@ void sync_containers(agent_ptr self, bool has_resolved_token = false) {
     retire(self, id);
   if (!changes.removals.empty())
     on_change(self);
+  for (const auto& [id, interval] : changes.health_intervals)
+    state.holds.set_test_interval(id, interval);
   for (const auto& [id, status] : changes.statuses)
     update_healthcheck(self, id, status);
   const auto token =

@@ -114,6 +114,11 @@ void decode_config(const boost::json::value& config, container& decoded) {
       decoded.labels[key.substr(skipped)] = text_of(labels, key);
   if (auto signal = signal_number(text_of(config, "StopSignal")))
     decoded.stop_signal = signal;
+  if (const auto interval =
+          http::number_of(member_of(config, "Healthcheck"), "Interval");
+      interval > 0)
+    decoded.health_interval = std::min<span>(std::chrono::nanoseconds(interval),
+                                             std::chrono::hours(1));
   if (member_of(config, "StopTimeout").is_number())
     decoded.stop_timeout = std::chrono::seconds(
         std::min(http::number_of(config, "StopTimeout"), stop_seconds_max));

@@ -137,6 +137,19 @@ TEST_CASE_FIXTURE(held_check, "a heartbeat is held in an unnoticed outage") {
   CHECK(rechecks == 0);
 }
 
+TEST_CASE_FIXTURE(held_check, "a container gets one more HEALTHCHECK") {
+  holds.set_test_interval("c", 10s);
+  beat("passing");
+  holds.on_leader(false, now);
+  beat("critical");
+  holds.on_leader(true, now += 1h);
+  holds.await_heartbeat("c", now);
+  holds.on_timer(now + 12s);
+  CHECK(is_held());
+  holds.on_timer(now + 13s);
+  CHECK(!is_held());
+}
+
 TEST_CASE("no command carries a held status, not even that of an alias") {
   core agent;
   model::service_definition web;

@@ -91,6 +91,20 @@ TEST_CASE("thresholds count regular probes only") {
   CHECK(process.after(2s) == "passing");
 }
 
+TEST_CASE_FIXTURE(probed_process, "one success ends a failure between probes") {
+  subject = check({.interval = 10s, .success_before_passing = 3, .flaps = {}},
+                  "", prng(1), {});
+  after(1s);
+  listen(false);
+  CHECK(after(200ms) == "critical");
+  listen(true);
+  CHECK(after(1ms) == "passing");
+  listen(false);
+  after(11s);
+  listen(true);
+  CHECK(after(19s) == "critical");
+}
+
 TEST_CASE("a registered status lasts until the first regular probe") {
   probed_process process(0, "passing");
   process.response = refusal();
