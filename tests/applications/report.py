@@ -2,7 +2,6 @@
 
 import collections
 
-from known_failures import KNOWN_FAILURES
 from probes import Symptom
 from sampler import INTERVAL_SECONDS
 
@@ -24,14 +23,9 @@ class Report:
 
     def judge(self, probe, event, faults):
         title = f"{event}: {probe.name}"
-        causes = [
-            KNOWN_FAILURES.get((probe.name, event, *fault)) for fault in faults
-        ]
         seen = ", ".join(" ".join(fault) for fault in faults)
         if not faults:
             self.add_verdict("ok", title)
-        elif all(causes):
-            self.add_verdict("known failure", f"{title} {seen}: {causes[0]}")
         else:
             self.add_verdict("FAILED", f"{title} {seen}")
 
@@ -61,5 +55,5 @@ class Report:
             print(f"{letter(symptom)}: {symptom}")
 
     def print_totals(self):
-        print(f"\n{self.verdicts['known failure']} known failures")
+        print()
         print(f"{self.verdicts['ok']} passed, {self.verdicts['FAILED']} failed")

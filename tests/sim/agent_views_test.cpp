@@ -70,8 +70,9 @@ struct scenario {
       auto parts = with;
       if (has_acls)
         parts.cluster = batching(with.cluster);
-      views = std::make_shared<agent_cache>(cluster.net().system(), nullptr,
-                                            parts, view_settings(), 1);
+      views =
+          std::make_shared<agent_cache>(cluster.net().system(), nullptr, parts,
+                                        view_settings{.store = with.store}, 1);
     };
     cluster.member_rules().on_stop = [this](std::size_t number) {
       if (number < cluster.size())

@@ -27,8 +27,8 @@ mutated_sources = {
   'agent': [
     'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
     'actors/serving/rpc/server_answers.cpp',
-    'actors/serving/views/view_stamp.cpp', 'protocol/agent/resuming.cpp',
-    'protocol/agent/syncing.cpp'],
+    'actors/serving/store/change_notifier.cpp', 'protocol/agent/resuming.cpp',
+    'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp'],
 }
 mutant_libs = [raft_mutants_lib]
 foreach kind, paths : mutated_sources

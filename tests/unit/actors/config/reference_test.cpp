@@ -101,6 +101,7 @@ TEST_CASE("every setting that holds a secret is hidden") {
   for (auto* one : all_settings()) {
     auto name = one->name();
     bool is_secret = one->field.ends_with("_token") ||
+                     one->field == "config.docker.token" ||
                      name == "server_addresses" || // cloud credentials
                      one->field == "config.encryption.key" ||
                      one->field == "config.telemetry.otlp_headers";

@@ -242,7 +242,7 @@ TEST_CASE_FIXTURE(responder_fixture, "an instance at a host name is followed "
   REQUIRE(port->replies.size() == 1);
   CHECK(dns::read(port->replies[0]).answers ==
         texts{"web.service.consul 0 CNAME www.example.com",
-              "www.example.com 0 A 10.1.2.3"});
+              "www.example.com 300 A 10.1.2.3"});
 }
 
 TEST_CASE_FIXTURE(responder_fixture, "nonsense is dropped or refused, never "

@@ -42,7 +42,7 @@ struct three_tokens {
         .content_type = view_protocol::patch_type,
         .headers = {{stamp_header, "1/"}, {view_protocol::expiry_header, "1s"}},
         .body = "records",
-        .save_result = [](const remote_reply&) {}};
+        .facts = {.state_index = 5}};
     add_token_report(reply, {"2/", 9s, 7});
     add_token_report(reply, {"3/"});
     return reply;
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(three_tokens, "a merged request lasts while a view waits") {
   SUBCASE("which saves the result") {
     split(patch());
     CHECK_FALSE(replies.contains(2));
-    CHECK(static_cast<bool>(replies.at(3).save_result));
+    CHECK(replies.at(3).facts.state_index == 5);
   }
   SUBCASE("and no longer") {
     CHECK(merger.cancel(3) == 1);

@@ -157,10 +157,11 @@ TEST_CASE_FIXTURE(table_fixture, "a client that is ahead causes one refresh") {
     ask(99);
   }
   REQUIRE(open.size() == 1);
-  CHECK(open.begin()->second.request.target == "index=0");
+  CHECK(open.begin()->second.request.target.ends_with("?index=0"));
   reply(200, 6);
   REQUIRE(open.size() == 1);
-  CHECK(open.begin()->second.request.target.starts_with("index=6&"));
+  CHECK(open.begin()->second.request.target.find("?index=6&") !=
+        std::string::npos);
 }
 
 TEST_CASE_FIXTURE(table_fixture, "a listener gets each version of the records "

@@ -1,6 +1,7 @@
 #include "actors/serving/rpc/server_client.hpp"
 
 #include "actors/base/client_memory.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "tests/unit/actors/portal_world.hpp"
 #include "tests/unit/dns/packets.hpp"
 
@@ -411,7 +412,8 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   question.packet = dns::make_query("web.service.consul", 1);
   auto reply = world.ask<remote_packet>(there, at::resolve::value, question);
   REQUIRE(reply->value);
-  CHECK(header_of(*reply->value, "X-Praetor-State-Index").empty());
+  unseal(*reply->value);
+  CHECK_FALSE(reply->value->facts.state_index);
 }
 
 TEST_CASE_FIXTURE(client_fixture, "a client sees of the catalogue its own "
