@@ -73,8 +73,8 @@ constexpr setting node_table[] = {
           "Number of scheduled backups to retain. 0 retains all of them."),
     FIXED("outage.serve_stale", config.outage.serve_stale,
           "While no server responds, a client agent answers DNS queries and "
-          "stale reads with the last responses that it has received. It saves "
-          "them in its data directory."),
+          "stale reads from its copy of what the host has read. It saves "
+          "the copy in its data directory."),
     FIXED("outage.serve_default_reads", config.outage.serve_default_reads,
           "While there is no leader, the agent answers health and catalog "
           "reads in the default consistency mode as if they were stale reads."),
