@@ -13,7 +13,7 @@
 namespace praetor::notices {
 
 /// A hash, so a collision only causes a needless read. It is odd for keys.
-enum class topic : std::uint32_t { none };
+enum class topic : std::uint32_t { none = 0, highest = UINT32_MAX };
 
 /// For one of the names in `model::topic`.
 topic catalog_topic(std::string_view name);

@@ -43,7 +43,7 @@ using docker_watcher_ptr =
     io::pinned_ptr<docker_watcher_actor, docker_watcher_state>;
 
 void call_engine(docker_watcher_ptr self, const std::string& path,
-                 engine_callback done, bool is_stream = false) {
+                 const engine_callback& done, bool is_stream = false) {
   auto& state = self->state;
   auto* loop = state.context->loop;
   const auto number = state.next_call++;
@@ -63,7 +63,7 @@ void call_engine(docker_watcher_ptr self, const std::string& path,
       std::move(options), [post](const health::probe_result& response) {
         post(at::report::value, response.status, response.output);
       });
-  state.calls.try_emplace(number, std::move(call), std::move(done));
+  state.calls.try_emplace(number, std::move(call), done);
 }
 
 void disconnect_engine(docker_watcher_state& state, const error& cause) {

@@ -188,7 +188,7 @@ bool serve_through_store(http_session_state& session, const open_request& call,
       call.answer(from_remote(reply, *session.active().request));
     call.go_on();
   };
-  fetch_through_store(call.actor(), std::move(fetch), std::move(rpc));
+  fetch_through_store(call.actor(), fetch, std::move(rpc));
   return true;
 }
 

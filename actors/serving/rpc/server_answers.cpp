@@ -107,7 +107,7 @@ void call_through_store(server_client_ptr self, remote_request request,
                   done});
   request.plan = state.store->begin_fetch(fetch->read, 0, state.time->now());
   request.copy = copy_use::if_lookup;
-  fetch_through_store(self, std::move(fetch), std::move(request));
+  fetch_through_store(self, fetch, std::move(request));
 }
 
 void save_soon(server_client_ptr self) {

@@ -24,7 +24,7 @@ bool finish_store_fetch(const store_fetch& fetch, const remote_reply& reply) {
 } // namespace
 
 void fetch_through_store(caf::scheduled_actor* self,
-                         std::shared_ptr<store_fetch> fetch,
+                         const std::shared_ptr<store_fetch>& fetch,
                          remote_request rpc) {
   const bool may_misfit =
       fetch->read.base.records() && fetch->read.base.misfits < 2;

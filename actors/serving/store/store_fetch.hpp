@@ -19,7 +19,7 @@ struct store_fetch {
 };
 
 void fetch_through_store(caf::scheduled_actor* self,
-                         std::shared_ptr<store_fetch> fetch,
+                         const std::shared_ptr<store_fetch>& fetch,
                          remote_request rpc);
 
 } // namespace praetor::actors

@@ -206,14 +206,15 @@ std::vector<finding> readers::compare() const {
            !past.rights[rights].contains(query.token))
       --rights;
     auto right = right_answer(query, past.data.latest(), past.rights[rights]);
-    if (!caller.believed || caller.has_error)
+    const auto& believed = caller.believed;
+    if (!believed || caller.has_error)
       findings.push_back({"a caller gets errors", query.describe()});
-    else if (!agrees(query, caller.believed->content, right))
+    else if (!agrees(query, believed->content, right))
       findings.push_back(
           {"a caller has a wrong picture",
            fmt::format("{} has {} from index {}; true: {}", query.describe(),
-                       caller.believed->content.describe(),
-                       caller.believed->index, right.describe())});
+                       believed->content.describe(), believed->index,
+                       right.describe())});
   }
   return findings;
 }
