@@ -118,10 +118,10 @@ bool ledger::record(instant now, const storage::state& state) {
       std::exchange(restored_, state.restored) != state.restored || is_new_log;
   restores += is_restored ? 1 : 0;
   commit_times_.push_back(now);
-  key_writes_.insert({state.restored, kv_changed(state)});
-  catalog_writes_.insert({state.restored, state.catalog.nodes_changed(),
-                          state.catalog.services_changed(),
-                          state.catalog.checks_changed()});
+  key_writes_.insert({state.restored, state.acl.changed(), kv_changed(state)});
+  catalog_writes_.insert(
+      {state.restored, state.acl.changed(), state.catalog.nodes_changed(),
+       state.catalog.services_changed(), state.catalog.checks_changed()});
   if (std::exchange(acl_changed_, state.acl.changed()) != state.acl.changed() ||
       is_restored) {
     rights.append(now, copy_rights(state.acl));

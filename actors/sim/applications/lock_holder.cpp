@@ -8,8 +8,10 @@ namespace praetor::actors::sim::apps {
 
 void lock_holder::write(const std::string& target, const std::string& body,
                         const response_handler& on_success) {
+  // A leader fails a write only after ten seconds without any progress.
+  constexpr span timeout = 30s;
   const http_request request{"PUT", target, site_.token_of(account::batch),
-                             body};
+                             body, timeout};
   auto sent = judge_.begin({.host = host_, .token = request.token});
   send_http(site_.cluster, host_, request,
             [=, this](const http_response& response) {

@@ -84,9 +84,16 @@ void readers::add_host(std::size_t host) {
   add(style::poller, endpoint::dns, 10s, 25s);
   add(style::poller, endpoint::health, 500ms, 5s);
   add(style::poller, endpoint::health, 1s, 5s).query.mode = "cached";
-  auto& rare = add(style::poller, endpoint::health, 10s, 25s);
-  rare.holder = account::batch;
-  rare.query.mode = "stale";
+  // No watch shows this token's rights. Frequent reads stay on the host.
+  const auto period =
+      random_between(rng, 8s, 25s) / (rng.below(4) == 0 ? 8 : 1);
+  for (const auto* service : all_services) {
+    auto& poller = add(style::poller, endpoint::health, period, period + 1ms);
+    poller.holder = account::batch;
+    poller.query.mode = "stale";
+    poller.query.name = service;
+    poller.query.tag.clear();
+  }
   // Equal queries share a view, and those of two tokens a subscription.
   auto& first = add(style::watcher, endpoint::health, 5s, 55s);
   auto& second = add(style::watcher, endpoint::health, 5s, 55s);

@@ -186,6 +186,20 @@ std::vector<storm_event> week::events() {
   auto events = parts_->services.events();
   apps::append(events, parts_->admin.events());
   apps::append(events, apps::host_faults(parts_->where));
+  // Each host writes in between, and so learns of the new permissions.
+  auto action = [&](std::string_view name) {
+    return std::ranges::find(events, name, &storm_event::name)->happen;
+  };
+  events.push_back(
+      {"edit_before_outage",
+       [&where = parts_->where, edit = action("edit_policy"),
+        outage = action("outage")](prng& rng) {
+         edit(rng);
+         where.cluster.time.after(
+             std::chrono::seconds(4),
+             [outage, later = prng(rng.next())]() mutable { outage(later); });
+       },
+       true});
   return events;
 }
 

@@ -26,8 +26,7 @@ mutated_sources = {
     'actors/leader/session_expirer.cpp', 'actors/leader/time_limits.cpp'],
   'agent': [
     'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
-    'actors/serving/rpc/server_answers.cpp',
-    'actors/serving/store/change_notifier.cpp', 'protocol/agent/resuming.cpp',
+    'actors/serving/store/grant_table.cpp', 'protocol/agent/resuming.cpp',
     'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp'],
 }
 mutant_libs = [raft_mutants_lib]
