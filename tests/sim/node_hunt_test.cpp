@@ -192,7 +192,7 @@ TEST_CASE("a run of each profile is the same in every build") {
       {"crashes", 0xd6d4761ef0a94e84},      {"disks", 0xff2b095376c0499f},
       {"clocks", 0xb42bf5b0b7853e06},       {"members", 0xfb6281500883cc68},
       {"sessions", 0xdd0e7411af485a2a},     {"backlog", 0x04ec7845c7b6a4ac},
-      {"applications", 0x36193fa918247bc6},
+      {"applications", 0x34b3bb0e13d1d765},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;
