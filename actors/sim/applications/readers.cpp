@@ -85,8 +85,8 @@ void readers::add_host(std::size_t host) {
   add(style::poller, endpoint::health, 500ms, 5s);
   add(style::poller, endpoint::health, 1s, 5s).query.mode = "cached";
   // No watch shows this token's rights. Frequent reads stay on the host.
-  const auto period =
-      random_between(rng, 8s, 25s) / (rng.below(4) == 0 ? 8 : 1);
+  const int speedup = rng.below(4) == 0 ? 8 : 1;
+  const auto period = random_between(rng, 8s, 25s) / speedup;
   for (const auto* service : all_services) {
     auto& poller = add(style::poller, endpoint::health, period, period + 1ms);
     poller.holder = account::batch;
