@@ -271,9 +271,12 @@ def failover(binary, home):
         server.kill()
         leader = cluster.leader(cluster.others(server))
         register(leader, 3 + number)
-        expected = read(leader, "/v1/health/service/web").ok().body
-        until("the view is current",
-              lambda expected=expected: read(client).body == expected)
+        response = read(leader, "/v1/health/service/web").ok()
+        expected = response.body
+        # Polling would make the agent use sendfile, which counts as reading.
+        watch = f"{WEB}&index={response.index - 1}&wait=5s"
+        until("the view is current", lambda expected=expected, watch=watch:
+              read(client, watch).body == expected)
         server.start()
     check(bytes_read(client) - before < 400_000, "all records were sent again")
     check(client.http("GET", f"{WEB}&token={APP}", headers={
