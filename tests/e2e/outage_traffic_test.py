@@ -179,8 +179,8 @@ def total_loss(binary, home):
         site.server = site.replace_server(0)
         site.restart_clients()
         with working_applications(site, home, consul_template):
-            equal(site.front.http("GET", "/v1/catalog/nodes?consistent").status,
-                  500, "a read while the cluster is empty")
+            equal(site.front.http("GET", "/v1/catalog/nodes").status, 500,
+                  "a default read while the cluster is empty")
             site.server.admin("PUT", "/v1/snapshot", backup).ok()
             until("a client reconnects", site.front.is_ready, RECOVERY_SECONDS)
             for number in 1, 2:
