@@ -12,10 +12,12 @@
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/reloadable.hpp"
 #include "actors/config/settings.hpp"
+#include "actors/config/unit_file.hpp"
 
 #include <unistd.h>
 
 #include <ostream>
+#include <span>
 #include <sstream>
 
 namespace praetor::actors {
@@ -38,7 +40,11 @@ public:
     auto parsed = parse_source(source);
     if (!parsed)
       return parsed.failure();
-    auto done = read_settings(*parsed, draft);
+    const auto named_before = draft.named.size();
+    auto done = source.name.ends_with(unit_file_name)
+                    ? read_unit_file(*parsed, user_settings_, draft)
+                    : read_settings(*parsed, draft);
+    note_named(named_before, source.name.ends_with("/praetor.hcl"));
     if (!done)
       return fail(done.failure().code, "failed to parse " + source.name + ": " +
                                            done.failure().text);
@@ -48,7 +54,9 @@ public:
   }
 
   status read(const boost::json::object& given, const agent_flags& flags) {
+    const auto named_before = draft.named.size();
     auto done = read_settings(given, draft);
+    note_named(named_before, false);
     if (done && origins_ != nullptr)
       origins_->note(draft, flags);
     return done;
@@ -57,7 +65,20 @@ public:
   config_draft draft;
 
 private:
+  void note_named(std::size_t first, bool is_packaged_file) {
+    auto& backups = draft.config.backups;
+    for (const auto* row : std::span(draft.named).subspan(first)) {
+      backups.has_path |= row->key == "snapshot.path";
+      backups.has_interval |= row->key == "snapshot.interval";
+      backups.has_retain |= row->key == "snapshot.retain";
+      backups.has_key_file |= row->key == "snapshot.encryption_key_file";
+      if (!is_packaged_file || row->section() == "snapshot")
+        user_settings_.insert(row);
+    }
+  }
+
   setting_origins* origins_;
+  std::set<const setting*> user_settings_;
 };
 
 /// What the text is, in a variable that has no file name.
@@ -65,6 +86,8 @@ std::string format_of(const std::string& text) {
   auto first = text.find_first_not_of(" \t\r\n");
   return first != text.npos && text[first] == '{' ? "json" : "hcl";
 }
+
+} // namespace
 
 result<config_draft> read_sources(const agent_flags& flags,
                                   setting_origins* origins) {
@@ -104,6 +127,8 @@ result<config_draft> read_sources(const agent_flags& flags,
   finish_otel_settings(flags, config);
   return std::move(builder.draft);
 }
+
+namespace {
 
 // Reads the sources again, on top of the settings of the host's enrollment.
 result<config_draft>

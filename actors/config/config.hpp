@@ -9,6 +9,7 @@
 // that programs and operators rely on the number and nothing else speaks for
 // another one.
 
+#include "actors/config/backup_settings.hpp"
 #include "actors/config/docker_settings.hpp"
 #include "actors/config/outage_settings.hpp"
 #include "actors/config/tls_settings.hpp"
@@ -360,15 +361,6 @@ struct audit_settings {
   bool enabled = false;
   std::vector<audit_sink> sinks;
   bool operator==(const audit_settings&) const = default;
-};
-
-/// Backups that the leader makes.
-struct backup_settings {
-  std::string path;   // a directory or an S3 URL; empty: none are made
-  span interval = 1h; // what is lost at most when all servers are
-  int retain = 30;    // as Consul's snapshot agent; 0: all are kept
-  std::string encryption_key_file;
-  bool operator==(const backup_settings&) const = default;
 };
 
 struct agent_config {

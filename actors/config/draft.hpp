@@ -59,6 +59,10 @@ struct config_draft {
 struct agent_flags;
 class setting_origins;
 
+/// The first step of `build_draft`, without checks or derived values.
+result<config_draft> read_sources(const agent_flags& flags,
+                                  setting_origins* origins = nullptr);
+
 /// Files and flags to one configuration, its values judged. `origins`, unless
 /// null, is told which source sets what.
 result<config_draft> build_draft(const agent_flags& flags,

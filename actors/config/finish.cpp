@@ -179,7 +179,11 @@ void settle_backups(config_draft& draft) {
       [](const setting* one) { return one->section() == "snapshot"; });
   if (!is_named)
     return;
-  if (backups.path.empty())
+  // A host that `cluster init` or `join` sets up gets a default later.
+  const bool awaits_default =
+      !backups.has_path &&
+      std::ranges::count(draft.named, "enrollment.enabled", &setting::key) > 0;
+  if (backups.path.empty() && !awaits_default)
     draft.bad_values.push_back(
         "snapshot.path: must be set to the directory for scheduled backups");
   if (http::cloud::is_s3_url(backups.path)) {

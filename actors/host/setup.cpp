@@ -2,6 +2,7 @@
 
 #include "actors/base/spare_blocks.hpp"
 #include "actors/config/identity_files.hpp"
+#include "actors/host/saved_flags.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit_setup.hpp"
 #include "actors/messages/job_board.hpp"
@@ -89,12 +90,19 @@ void publish_tokens_forever(const std::function<status()>& publish) {
 
 int run_in_foreground(const http::cli::host_setup& setup,
                       const agent_runner& run_agent) {
-  auto flags = setup.agent_flags;
+  auto remembered = with_saved_flags(setup.agent_flags);
+  if (!remembered)
+    return report_setup(setup, remembered.failure());
+  auto flags = *std::move(remembered);
   if (sets_up_server(setup))
     flags.insert(flags.begin(), "-server");
   auto config = enroll_in_foreground(setup, flags);
   if (!config)
     return report_setup(setup, config.failure());
+  // A full disk must not prevent the start.
+  if (auto ok = save_flags(config->data_dir, setup.agent_flags); !ok)
+    std::cerr << "Warning: failed to save the flags: " << ok.failure().text
+              << '\n';
   warn_of_weak_settings(*config);
   if (setup.publish_tokens && !setup.token)
     std::thread(publish_tokens_forever, setup.publish_tokens).detach();

@@ -2,6 +2,7 @@
 
 // The installed systemd unit of the agent, and the file that configures it.
 
+#include "actors/config/unit_file.hpp"
 #include "actors/move/unit_account.hpp"
 #include "protocol/base/result.hpp"
 
@@ -22,7 +23,7 @@ struct agent_unit {
 
   /// Sorts after other files, so that it overrides the package's defaults
   /// without modifying a file that the package upgrades.
-  std::string settings_path() const { return config_dir + "/zz-cluster.json"; }
+  std::string settings_path() const { return config_dir + unit_file_name; }
 };
 
 /// Reads the property ExecStart as `systemctl show` prints it.

@@ -7,6 +7,7 @@
 #include "actors/host/steps.hpp"
 #include "actors/host/unit.hpp"
 #include "http/cli/systemd.hpp"
+#include "http/json/members.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <cerrno>
@@ -19,8 +20,6 @@
 
 namespace praetor::actors {
 namespace {
-
-constexpr const char* packaged_backup_dir = "/var/backups/praetor";
 
 struct unit_plan {
   agent_unit unit;
@@ -54,6 +53,10 @@ flags_to_settings(const std::vector<std::string>& words,
                      "-foreground; put the settings into " +
                      unit.config_dir);
   merge_unit_settings(flags->values, flags->lists);
+  if (auto* backups = flags->values.if_contains("snapshot");
+      backups != nullptr &&
+      http::text_of(*backups, "path") == packaged_backup_dir)
+    backups->get_object()["path"].get_string() += '/';
   return flags->values;
 }
 
@@ -85,7 +88,9 @@ status plan_new_host(const http::cli::host_setup& setup, bool has_bind_flag,
   else if (plan.config.backups.path.empty() &&
            ::stat(packaged_backup_dir, &backups) == 0 &&
            backups.st_uid == plan.unit.account.user)
-    plan.settings["snapshot"].emplace_object()["path"] = packaged_backup_dir;
+    merge_unit_settings(
+        plan.settings,
+        {{"snapshot", boost::json::object{{"path", packaged_backup_dir}}}});
   return {};
 }
 
@@ -223,7 +228,9 @@ status prefer_inherited_bucket(const unit_plan& plan) {
       inherited_bucket(*identity).empty())
     return {};
   auto settings = plan.settings;
-  settings.erase("snapshot");
+  if (auto* backups = settings.if_contains("snapshot");
+      backups != nullptr && backups->is_object())
+    backups->get_object().erase("path");
   return write_unit_settings(plan.unit, settings);
 }
 
