@@ -11,6 +11,15 @@
 
 namespace praetor::actors {
 
+/// The settings that a server applies: the cluster's, or else its own.
+struct backup_target {
+  std::string path; // empty: no backups are saved
+  span interval{};
+  std::size_t retain = 0; // 0: all
+  std::string key;        // its fingerprint; empty: no encryption
+  std::string key_file;
+};
+
 struct backup_report {
   bool makes_backups = false; // this node leads, and has a folder for them
   std::optional<backup_entry> last;
@@ -18,6 +27,8 @@ struct backup_report {
   /// Why the latest attempt failed, and when; empty: it did not.
   std::string failure;
   wall_ns failed_at = 0;
+  std::optional<backup_target> target; // also on followers, once it is known
+  std::string warning;                 // about the backups that exist
 };
 
 inline std::uint64_t age_in_seconds(const backup_entry& of, wall_ns now) {

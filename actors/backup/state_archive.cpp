@@ -33,7 +33,8 @@ storage::state archived_part_of(storage::state what) {
   what.journal = {};
   if (versions.bytes() > 0)
     what.journal.begin(storage::newest_index(what), std::move(versions));
-  what.migration = nullptr; // a restore ignores it
+  what.migration = nullptr; // a restore ignores these
+  what.backup_policy = nullptr;
   return what;
 }
 

@@ -16,6 +16,8 @@ std::string encode_backup_listing(const backup_listing& listing) {
     files[backup_name(backup.created_at)] = backup.bytes;
     if (!backup.label.cluster.empty())
       files[label_file_name(backup)] = 0;
+    if (!backup.key.empty())
+      files[key_file_name(backup)] = 0;
   }
   return serialize(
       boost::json::object{{"Path", listing.path}, {"Files", std::move(files)}});
@@ -53,7 +55,7 @@ std::string render_backup_list(const std::vector<server_backups>& servers,
   auto backups = find_backups(files);
   auto verdicts = needs_new_join(backups, running);
   boost::json::array rows;
-  for (const auto& [created_at, bytes, label] : backups) {
+  for (const auto& [created_at, bytes, label, key] : backups) {
     auto name = backup_name(created_at);
     boost::json::array names;
     for (const auto* holder : holders[name])
@@ -67,6 +69,7 @@ std::string render_backup_list(const std::vector<server_backups>& servers,
          {"Location", file_location(holders[name][0]->listing->path, name)},
          {"Servers", std::move(names)},
          {"Cluster", label.cluster},
+         {"Key", key},
          {"NeedsJoin",
           needs_join ? boost::json::value(*needs_join) : nullptr}});
   }

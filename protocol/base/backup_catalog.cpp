@@ -24,6 +24,19 @@ std::optional<backup_entry> parse_label_file(const std::string& name) {
   return label_file_name(entry) == name ? std::optional(entry) : std::nullopt;
 }
 
+// Every release that names the writer of a backup also names its key.
+void note_backup_key(const std::string& name,
+                     std::map<wall_ns, std::string>& keys) {
+  auto fields = split_on(name, '.');
+  if (fields.size() < 6 || !fields[0].empty())
+    return;
+  auto time = backup_time(fields[1] + "." + fields[2]);
+  if (time && fields[3] == "by")
+    keys.emplace(*time, no_backup_key);
+  else if (time && fields[4] == "key")
+    keys[*time] = label_field(fields[5]);
+}
+
 } // namespace
 
 std::string label_field(std::string_view id) {
@@ -39,15 +52,22 @@ std::string label_file_name(const backup_entry& backup) {
          std::to_string(generation) + "." + ca;
 }
 
+std::string key_file_name(const backup_entry& backup) {
+  return "." + backup_name(backup.created_at) + ".encryption.key." + backup.key;
+}
+
 std::vector<backup_entry> find_backups(const std::vector<stored_file>& files) {
   std::map<wall_ns, backup_label> labels;
+  std::map<wall_ns, std::string> keys;
   for (const auto& file : files)
     if (auto entry = parse_label_file(file.name))
       labels[entry->created_at] = entry->label;
+    else
+      note_backup_key(file.name, keys);
   std::vector<backup_entry> backups;
   for (const auto& [name, bytes] : files)
     if (auto time = backup_time(name); time && backup_name(*time) == name)
-      backups.push_back({*time, bytes, labels[*time]});
+      backups.push_back({*time, bytes, labels[*time], keys[*time]});
   std::ranges::sort(backups, std::greater(), &backup_entry::created_at);
   return backups;
 }

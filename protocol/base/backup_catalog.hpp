@@ -26,14 +26,21 @@ struct backup_label {
 /// Shortens a cluster ID or a CA's pin to its form in a label.
 std::string label_field(std::string_view id);
 
+inline constexpr const char* no_backup_key = "none";
+
 struct backup_entry {
   wall_ns created_at = 0;
   std::uint64_t bytes = 0;
   backup_label label = {};
+  /// A fingerprint or `no_backup_key`; empty if an older release saved it.
+  std::string key = {};
 };
 
 /// ".consul-TIME.snap.CLUSTER.GENERATION.CA"
 std::string label_file_name(const backup_entry& backup);
+
+/// ".consul-TIME.snap.encryption.key.FINGERPRINT", another empty companion.
+std::string key_file_name(const backup_entry& backup);
 
 /// The backups among the files, newest first.
 std::vector<backup_entry> find_backups(const std::vector<stored_file>& files);

@@ -52,6 +52,8 @@ inline constexpr std::array features = {
             "PrioritizeByLocality and MinHealthyPercent in config entries"},
     feature{"floor-decay", "ft_fd", "floor_decay_since",
             "MinHealthyPercent forgets replaced and surplus instances"},
+    feature{"backup-policy", "ft_bp", "backup_policy_since",
+            "one location, schedule and key for the backups of all servers"},
 };
 
 /// The value of a server that never ran an earlier release.

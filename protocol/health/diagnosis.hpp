@@ -77,6 +77,7 @@ struct backup_facts {
   bool are_made = false;
   std::optional<std::uint64_t> age_seconds; // of the last good one
   std::string failure; // why the latest attempt failed; empty: it did not
+  std::uint64_t interval_seconds = 0; // 0: the leader does not report it
 };
 
 /// A proxy that has rejected its configuration, or lacks a setting.

@@ -63,10 +63,10 @@ void fields(auto& a, T& x) {
   fields(a, record);
 }
 
-template <
-    is_some<impossible_operation, session_destroy, query_remove, restore_abort,
-            mesh_command, peering_command, enrollment_command>
-        T>
+template <is_some<impossible_operation, session_destroy, query_remove,
+                  restore_abort, mesh_command, peering_command,
+                  enrollment_command, backup_policy_set>
+              T>
 void fields(auto& a, T& x) {
   auto& [only_string] = x;
   a.text(only_string);
@@ -330,6 +330,8 @@ constexpr auto command_table = [] {
                                 rare_request, untimed}),
       tagged<floor_shrink>(58, {needs<feature_id::floor_decay>, unfenced,
                                 rare_request, untimed}),
+      tagged<backup_policy_set>(61, {needs<feature_id::backup_policy>, unfenced,
+                                     rare_request, untimed}),
   };
 }();
 

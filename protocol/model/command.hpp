@@ -324,13 +324,21 @@ struct enrollment_command {
   bool operator==(const enrollment_command&) const = default;
 };
 
-using any_command = std::variant<
-    kv_operation, transaction, catalog_register, catalog_deregister,
-    session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
-    query_remove, restore_part, restore_abort, coordinate_update, acl_change,
-    mesh_command, session_renew, end_overdue, keys_restore, journal_note,
-    migration_command, peering_command, enrollment_command, client_limit_set,
-    reap_mesh_indexes, login_home_set, floor_expire, floor_shrink>;
+/// An encoded `backup_policy`. It applies only if its version is higher.
+struct backup_policy_set {
+  std::string bytes;
+  bool operator==(const backup_policy_set&) const = default;
+};
+
+using any_command =
+    std::variant<kv_operation, transaction, catalog_register,
+                 catalog_deregister, session_create, session_destroy,
+                 reap_tombstones, autopilot_set, query_put, query_remove,
+                 restore_part, restore_abort, coordinate_update, acl_change,
+                 mesh_command, session_renew, end_overdue, keys_restore,
+                 journal_note, migration_command, peering_command,
+                 enrollment_command, client_limit_set, reap_mesh_indexes,
+                 login_home_set, floor_expire, floor_shrink, backup_policy_set>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
@@ -348,7 +356,7 @@ concept server_command =
     among<T, reap_tombstones, reap_mesh_indexes, restore_part, restore_abort,
           session_renew, end_overdue, journal_note, migration_command,
           peering_command, enrollment_command, login_home_set, floor_expire,
-          floor_shrink>;
+          floor_shrink, backup_policy_set>;
 
 std::string encode(const command& what);
 /// Appends the same bytes.

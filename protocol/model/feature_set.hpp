@@ -19,6 +19,7 @@ enum class feature_id : std::uint8_t {
   local_logins,
   discovery_rules,
   floor_decay,
+  backup_policy,
 };
 
 /// The features that all servers have. By default, none is blocked.

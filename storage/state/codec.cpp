@@ -1,5 +1,6 @@
 #include "storage/state/codec.hpp"
 
+#include "protocol/model/backup_policy.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/clients/limits.hpp"
@@ -237,6 +238,11 @@ void state_encoder::continue_stage() {
     return add_autopilot();
   case state_record::migration:
     return add_migration();
+  case state_record::backup_policy:
+    if (const auto& policy = what_.backup_policy)
+      add(*stage_,
+          [&](auto& out) { out.out.raw(encode_backup_policy(*policy)); });
+    return advance();
   case state_record::end: {
     auto before = records_;
     add(state_record::end, [&](archive::writer& out) { out.number(before); });
@@ -332,6 +338,8 @@ status state_decoder::take(std::string_view record) {
   }
   case state_record::migration:
     return restore_migration(made_, body);
+  case state_record::backup_policy:
+    return store_backup_policy(made_, body);
   case state_record::end:
     return take_end(body);
   }

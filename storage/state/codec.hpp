@@ -50,6 +50,7 @@ enum class state_record : std::uint8_t {
   enrollment = 47,
   client_limit = 48,
   floor_failure = 49, // since when an instance with a floor has failed
+  backup_policy = 51,
 };
 
 /// The order of the kinds in the stream.
@@ -65,7 +66,8 @@ inline constexpr std::array state_record_order = {
     state_record::peering,       state_record::enrollment,
     state_record::client_limit,  state_record::floor_failure,
     state_record::journal,       state_record::restore_part,
-    state_record::migration,     state_record::end,
+    state_record::migration,     state_record::backup_policy,
+    state_record::end,
 };
 
 /// The position of a kind in the stream; past the end for an unknown kind.

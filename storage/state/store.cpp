@@ -2,6 +2,7 @@
 
 #include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/backup_policy.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "storage/state/clients/limits.hpp"
 #include "storage/state/discovery/updater.hpp"
@@ -205,6 +206,11 @@ public:
     conclude(apply_peering(on_, at_, command, changes_));
   }
 
+  void operator()(const model::backup_policy_set& command) {
+    if (auto ok = store_backup_policy(on_, command.bytes); !ok)
+      refuse(ok.failure());
+  }
+
   void operator()(const model::enrollment_command& command) {
     if (auto ok = apply_enrollment(on_, at_, command, changes_); !ok)
       refuse(ok.failure());
@@ -318,6 +324,17 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
   remembers.note(on, edits, changes);
   tell_gateways(on, told, changes);
   return step.take();
+}
+
+status store_backup_policy(state& on, std::string_view bytes) {
+  auto policy = model::decode_backup_policy(bytes);
+  if (!policy)
+    return policy.failure();
+  if (on.backup_policy && policy->version <= on.backup_policy->version)
+    return fail(errc::conflict, "another server has changed the backup policy");
+  on.backup_policy =
+      std::make_shared<const model::backup_policy>(*std::move(policy));
+  return {};
 }
 
 } // namespace praetor::storage

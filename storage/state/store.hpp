@@ -15,8 +15,9 @@
 #include <optional>
 
 namespace praetor::model {
+struct backup_policy;
 struct migration;
-}
+} // namespace praetor::model
 
 namespace praetor::storage {
 
@@ -93,6 +94,8 @@ struct state {
   std::shared_ptr<const client_limit_table> client_limits;
   /// Null while no service has MinHealthyPercent (discovery/floors.hpp).
   std::shared_ptr<const floor_table> floors;
+  /// Null until a leader has settings for backups. Archives omit it.
+  std::shared_ptr<const model::backup_policy> backup_policy;
 };
 
 /// The same, but an empty table instead of null.
@@ -125,6 +128,9 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
 status apply_restore(state& on, modify_index at,
                      const model::restore_part& part,
                      model::change_set& changes);
+
+/// Stores an encoded policy. A conflict unless its version is higher.
+status store_backup_policy(state& on, std::string_view bytes);
 
 /// Returns the bytes as a zlib stream.
 std::string compress_state(std::string_view bytes);

@@ -54,6 +54,11 @@ struct backup_status {
 
   bool is_enabled = false;
   std::optional<backup_file> last;
+  std::string location;
+  std::uint64_t interval_seconds = 0;
+  std::uint64_t retain = 0;
+  std::string key;
+  std::string warning;
   std::string failure; // why the last attempt failed; empty if it succeeded
   wall_ns failed_at = 0;
 };

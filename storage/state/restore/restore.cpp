@@ -80,6 +80,8 @@ void take_over(state& on, modify_index at, state made) {
   made.restoring = {};
   // An archive must not move the home of a live migration.
   made.migration = on.migration;
+  // A rehearsal must not start to write to the location of production.
+  made.backup_policy = on.backup_policy;
   // An archive without an autopilot configuration leaves the current one in
   // place.
   if (!made.autopilot)

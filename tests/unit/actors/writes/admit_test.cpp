@@ -67,6 +67,7 @@ TEST_CASE_FIXTURE(entrance, "no origin passes a closed feature gate") {
   expect_gate(feature_id::local_logins, model::login_home_set{});
   expect_gate(feature_id::discovery_rules, model::floor_expire{});
   expect_gate(feature_id::floor_decay, model::floor_shrink{});
+  expect_gate(feature_id::backup_policy, model::backup_policy_set{});
   expect_gate(feature_id::discovery_rules, tests::set_floor(1));
   expect_gate(feature_id::current_api, model::migration_command{});
 }

@@ -47,6 +47,7 @@ TEST_CASE("released commands keep their tag, fence and timer") {
   expect_row(reap_mesh_indexes{}, 55, false);
   expect_row(floor_expire{}, 57, false);
   expect_row(floor_shrink{}, 58, false);
+  expect_row(backup_policy_set{}, 61, false);
   expect_row(login_home_set{}, 56, false);
 }
 
