@@ -28,6 +28,7 @@ access_rules make_access_rules(const agent_config& config) {
   auto& acl = config.acl;
   made.allows_by_default = acl.default_policy == "allow";
   made.lists_need_rights = acl.enable_key_list_policy;
+  made.has_open_discovery = acl.open_discovery;
   made.datacenter = config.datacenter;
   made.node = config.node_name;
   if (!config.server && config.tls.enrollment.is_applied)

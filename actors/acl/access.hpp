@@ -93,6 +93,7 @@ enum class down_policy : std::uint8_t {
 struct access_rules {
   bool allows_by_default = true;
   bool lists_need_rights = false;
+  bool has_open_discovery = false;
   std::string datacenter;
   std::string node;
   std::string owner_secret; // empty unless this is an enrolled client agent

@@ -166,8 +166,11 @@ bool is_blocked(const agent_state& state, const model::command& command,
     return true;
   // The core sends what leaves the node as it is when the servers know the
   // node. What a client agent has of the catalogue may not show it yet.
-  auto refusal = storage::refused(*newest, **who, command,
-                                  {.has_node = true, .is_from_agent = true});
+  auto refusal = storage::refused(
+      *newest, **who, command,
+      {.has_node = true,
+       .is_from_agent = true,
+       .has_open_discovery = context.config().acl.open_discovery});
   // A client agent does not see every service in the catalogue that it is to
   // remove; who may remove it was asked before the agent forgot it.
   return refusal && refusal->failure.code != errc::not_found;

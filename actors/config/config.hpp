@@ -83,6 +83,8 @@ struct address_settings {
   std::vector<endpoint> grpc_tls;
   /// Where a server without `ports.grpc_tls` listens once it accepts a peering.
   std::vector<endpoint> peering;
+  /// The templates behind the lists of listeners, by keys like "addresses.dns".
+  std::map<std::string, std::string> listener_templates;
   /// What catalogue entries of this node carry: lan, lan_ipv4, wan, ...
   std::map<std::string, std::string> tagged;
   friend bool operator==(const address_settings&,
@@ -248,6 +250,7 @@ struct acl_settings {
   std::string down_policy = "extend-cache"; // known tokens keep working
   bool enable_key_list_policy = false;
   bool enable_token_persistence = false;
+  bool open_discovery = false;
   bool enable_token_replication = false; // as Consul: the primary is asked
   span token_ttl = 30s;                  // how long a revoked token may linger
   span policy_ttl = 30s;                 // the shortest of the three counts

@@ -20,6 +20,8 @@ void add_inherited_settings(const agent_config& server, model::host_role role,
   settings["enrollment.https"] = enabled.https;
   settings["enrollment.grpc"] = enabled.grpc;
   settings["enrollment.metrics"] = enabled.metrics;
+  if (server.acl.open_discovery)
+    settings["acl.open_discovery"] = true;
   if (server.outage.serve_default_reads)
     settings["outage.serve_default_reads"] = true;
   // One scrape configuration must fit all hosts.
@@ -78,7 +80,7 @@ result<boost::json::object> host_defaults(const model::host_identity& identity,
   };
   set("domain", http::text_at(received, "domain"));
   inherit({"enrollment.https", "enrollment.grpc", "enrollment.metrics",
-           "ports.https", "outage.serve_default_reads"});
+           "ports.https", "outage.serve_default_reads", "acl.open_discovery"});
   set("enrollment.enabled", true);
   set("tls.internal_rpc.verify_incoming", true);
   set("tls.internal_rpc.verify_server_hostname", true);

@@ -42,6 +42,10 @@ constexpr setting security_table[] = {
         "reachable: \"allow\", \"deny\", \"extend-cache\" or \"async-cache\"."),
     FIXED("acl.enable_key_list_policy", config.acl.enable_key_list_policy,
           "Requires the \"list\" permission for listing keys recursively."),
+    FIXED("acl.open_discovery", config.acl.open_discovery,
+          "Links builtin/dns to the anonymous token, and lets agents register "
+          "the services of their files with acl.tokens.agent. The servers "
+          "need it too. Joining hosts inherit it."),
     FIXED("acl.enable_token_persistence", config.acl.enable_token_persistence,
           "Saves agent tokens that are set through the API in the data "
           "directory, so that they survive a restart."),

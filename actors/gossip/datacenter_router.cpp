@@ -24,14 +24,6 @@ error no_path() {
 
 // -- the datacenters ---------------------------------------------------------
 
-// A failed server counts, because it can return.
-bool lacks_policy_templates(const gossip::member& server) {
-  constexpr auto feature =
-      static_cast<std::size_t>(gossip::feature_id::policy_templates);
-  return server.status != gossip::member_status::left &&
-         tag(server, gossip::features[feature].tag).empty();
-}
-
 bool is_federated_with(const datacenter_router_state& state,
                        const std::string& datacenter) {
   auto way = state.ways.find(datacenter);
@@ -40,14 +32,23 @@ bool is_federated_with(const datacenter_router_state& state,
              : datacenter != state.datacenter;
 }
 
+// A failed server counts, because it can return.
+model::feature_set remote_features(const datacenter_router_state& state) {
+  model::feature_set known;
+  for (const auto& [name, server] : state.members)
+    if (server.status != gossip::member_status::left &&
+        is_federated_with(state, tag(server, "dc")))
+      for (std::size_t i = 0; i < gossip::features.size(); ++i)
+        if (tag(server, gossip::features[i].tag).empty())
+          known.blocked |=
+              model::feature_set::bit(static_cast<model::feature_id>(i));
+  return known;
+}
+
 void tell_ways(datacenter_router_ptr self) {
   auto& state = self->state;
   // The feature gate covers the servers of this datacenter.
-  state.readers->gossip.set_wan_lacks_templates(
-      std::ranges::any_of(state.members, [&](const auto& entry) {
-        return is_federated_with(state, tag(entry.second, "dc")) &&
-               lacks_policy_templates(entry.second);
-      }));
+  state.readers->gossip.set_wan_features(remote_features(state));
   std::map<std::string, server_list> found;
   for (auto& [dc, way] : state.ways)
     found[dc]; // also those that have lost their last server
@@ -160,7 +161,7 @@ void rejoin(datacenter_router_ptr self) {
   log::info("agent.server: Attempting re-join to previously known servers "
             "of other datacenters: num_nodes={}",
             state.remembered.size());
-  request(self, state.wan, at::join::value, gossip_join{state.remembered})
+  request(self, state.wan, at::join::value, gossip_join{{}, state.remembered})
       .then(
           [=](const gossip_joined& done) {
             self->state.rejoins = false;

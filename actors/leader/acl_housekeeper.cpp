@@ -8,6 +8,7 @@
 #include "actors/writes/submit.hpp"
 #include "protocol/model/acl/acl_custom_template.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace praetor::actors {
@@ -37,6 +38,32 @@ plan_management_description(const acl_housekeeper_state& state,
   update.token.type = token->type;
   update.token.description = "Initial Management Token";
   update.policies.push_back({model::management_policy_id, {}});
+  return update;
+}
+
+std::optional<model::acl_token_put>
+plan_open_discovery(const acl_housekeeper_state& state,
+                    const storage::acl_table& acl) {
+  constexpr const char* dns_template = "builtin/dns";
+  auto token = acl.token(model::anonymous_token_id);
+  if (!state.has_open_discovery || !token ||
+      !state.readers->gossip.allows(model::feature_id::current_api) ||
+      std::ranges::count(token->grants.templates, dns_template,
+                         &model::templated_policy::name) > 0)
+    return std::nullopt;
+  model::acl_token_put update;
+  update.how = model::acl_token_put::kind::update;
+  update.now = state.wall();
+  update.token = *token;
+  for (const auto& id : std::exchange(update.token.grants.policies, {}))
+    if (acl.policy(id))
+      update.policies.push_back({id, {}});
+  for (const auto& id : std::exchange(update.token.roles, {}))
+    if (acl.role(id))
+      update.roles.push_back({id, {}});
+  update.token.grants.templates.push_back(
+      {.name = dns_template,
+       .id = std::string(model::find_policy_template(dns_template)->id)});
   return update;
 }
 
@@ -110,6 +137,8 @@ void look(acl_housekeeper_ptr self) {
              state.readers->gossip.allows(model::feature_id::viewer_policy)) {
     propose(self, model::acl_change{model::put_policy(
                       *model::builtin_policy(model::viewer_policy_id), false)});
+  } else if (auto update = plan_open_discovery(state, newest->acl)) {
+    propose(self, model::acl_change{*std::move(update)});
   }
 }
 

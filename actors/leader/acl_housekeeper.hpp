@@ -26,6 +26,7 @@ struct acl_housekeeper_parts {
   std::string master_accessor;
   bool is_secondary = false; // then the primary creates the initial records
   bool replicates = false;
+  bool has_open_discovery = false;
   std::function<wall_ns()> wall = wall_now;
 };
 

@@ -53,13 +53,13 @@ public:
   /// True if this datacenter was upgraded from a release without that feature.
   bool predates_local_logins() const { return predates_local_logins_.load(); }
 
-  void set_wan_lacks_templates(bool lacks) {
-    wan_lacks_templates_.store(lacks, std::memory_order_relaxed);
+  void set_wan_features(model::feature_set features) {
+    wan_blocked_features_.store(features.blocked, std::memory_order_relaxed);
   }
-  /// True if a server in the WAN pool does not know custom policy templates. It
-  /// would replicate their tokens, but ignore their deny rules.
-  bool wan_lacks_templates() const {
-    return wan_lacks_templates_.load(std::memory_order_relaxed);
+  /// The features that the servers of all other datacenters know. They
+  /// replicate tokens, but ignore the templates that they do not know.
+  model::feature_set wan_features() const {
+    return {wan_blocked_features_.load(std::memory_order_relaxed)};
   }
 
   void set_enforces_agent_tokens(bool enforces) {
@@ -81,7 +81,7 @@ private:
       std::make_shared<const std::vector<std::string>>()};
   std::atomic<unsigned> blocked_features_{0};
   std::atomic<bool> enforces_agent_tokens_{false};
-  std::atomic<bool> wan_lacks_templates_{false};
+  std::atomic<unsigned> wan_blocked_features_{0};
   std::atomic<bool> predates_local_logins_{false};
 };
 

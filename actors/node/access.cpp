@@ -33,6 +33,7 @@ caf::strong_actor_ptr spawn_acl_housekeeper(caf::actor_system& system,
   parts->master_accessor = make_uuid();
   parts->is_secondary = make_access_rules(config).asks_others;
   parts->replicates = copies_acl(config);
+  parts->has_open_discovery = config.acl.open_discovery;
   auto housekeeper =
       io::spawn_main(system, on.loop, acl_housekeeper, std::move(parts));
   caf::anon_send(core.raft, at::subscribe::value,

@@ -198,9 +198,14 @@ result<proposal> admit_api_write(const open_request& to,
       return ok.failure();
   if (auto* change = std::get_if<model::acl_change>(&write.command)) {
     storage::assign_datacenter(write.command, newest->acl, to.acl_datacenter());
+    const auto& gossip = with.readers->source().gossip;
+    if (auto ok = check_program_templates(*change, gossip.features(),
+                                          gossip.wan_features());
+        !ok)
+      return ok.failure();
     // Updates remain possible, because they may revoke permissions.
     if (writes_template(*change) &&
-        with.readers->source().gossip.wan_lacks_templates() &&
+        !gossip.wan_features().allows(model::feature_id::policy_templates) &&
         !newest->acl.policy_named(
             std::get<model::acl_policy_put>(change->what).policy.name))
       return fail(
@@ -310,8 +315,10 @@ void execute(const open_request& to, const serving_parts& with,
                       [=, &with] { send_write(to, with, std::move(*kept)); });
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
     auto newest = with.readers->newest();
-    if (auto no = storage::refused(*newest, *who, kept->command,
-                                   {.is_from_agent = kept->is_from_agent}))
+    if (auto no = storage::refused(
+            *newest, *who, kept->command,
+            {.is_from_agent = kept->is_from_agent,
+             .has_open_discovery = with.access->rules().has_open_discovery}))
       return conclude_write(to, kept->response, *no);
     if (!std::holds_alternative<model::acl_change>(kept->command))
       return send_write(to, with, std::move(*kept), who);

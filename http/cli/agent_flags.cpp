@@ -139,6 +139,10 @@ constexpr agent_flag agent_flag_table[] = {
     {"non-voting-server", value_type::boolean, "non_voting_server",
      "Run this server as a non-voter, which replicates the Raft log but does "
      "not count toward quorum."},
+    {"open-discovery", value_type::boolean, "acl.open_discovery",
+     "Require no ACL token for discovery over HTTP, or in service files. Root "
+     "on any host can then register any service name there. Hosts inherit "
+     "this in cluster join."},
     {"pid-file", value_type::string, "pid_file",
      "File to write the process ID to."},
     {"primary-gateway", value_type::list, "primary_gateways",

@@ -52,6 +52,9 @@ inline constexpr std::array features = {
             "PrioritizeByLocality and MinHealthyPercent in config entries"},
     feature{"floor-decay", "ft_fd", "floor_decay_since",
             "MinHealthyPercent forgets replaced and surplus instances"},
+    feature{"program-templates", "ft_pg", "program_templates_since",
+            "the ACL templates builtin/application, builtin/discovery and "
+            "builtin/registrar"},
     feature{"backup-policy", "ft_bp", "backup_policy_since",
             "one location, schedule and key for the backups of all servers"},
 };

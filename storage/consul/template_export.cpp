@@ -12,13 +12,18 @@
 namespace praetor::storage {
 namespace {
 
+bool is_unknown_to_consul(std::string_view template_name) {
+  return model::is_custom_template(template_name) ||
+         model::is_program_template(template_name);
+}
+
 bool binds_custom_template(const model::acl_binding_rule& rule) {
   return rule.bind_type == model::template_bind_type &&
-         model::is_custom_template(rule.bind_name);
+         is_unknown_to_consul(rule.bind_name);
 }
 
 bool is_custom_link(const model::templated_policy& link) {
-  return model::is_custom_template(link.name);
+  return is_unknown_to_consul(link.name);
 }
 
 // Returns the ID of the policy, which equal links share.
@@ -51,7 +56,8 @@ bool export_template_links(acl_table& table, model::acl_grants& grants) {
     if (!is_custom_link(link))
       continue;
     auto record = table.template_of(link);
-    auto rules = record ? render_template(link, *record) : bad_input("deleted");
+    auto rules =
+        record ? render_template(link, *record) : render_template(link);
     if (!rules) {
       auto denial = add_exported_policy(
           table, {link.name}, write_acl_rules(model::deny_everything()));

@@ -3,6 +3,7 @@
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/command.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace praetor::model {
@@ -60,6 +61,28 @@ status pass_acl_gate(acl_change& change, bool is_open) {
   if ((token && is_long_lived(*token)) ||
       (method && method->method.max_token_ttl > token_ttl_max))
     return acl_gate_closed("token lifetimes above 24 hours");
+  return {};
+}
+
+status check_program_templates(acl_change& change, feature_set local,
+                               feature_set remote) {
+  const auto* grants = grants_of(change);
+  const auto* binding = std::get_if<acl_binding_rule_put>(&change.what);
+  const bool has_link =
+      (grants && std::ranges::any_of(grants->templates, is_program_template,
+                                     &templated_policy::name)) ||
+      (binding && is_program_template(binding->rule.bind_name));
+  if (!has_link)
+    return {};
+  const std::string names =
+      "builtin/application, builtin/discovery and builtin/registrar";
+  if (!local.allows(feature_id::program_templates))
+    return acl_gate_closed(names);
+  if (!remote.allows(feature_id::program_templates))
+    return fail(errc::unavailable,
+                names +
+                    " are not available until the servers of all datacenters "
+                    "are upgraded (see 'praetor members -wan')");
   return {};
 }
 

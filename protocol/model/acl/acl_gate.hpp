@@ -5,6 +5,7 @@
 
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/acl.hpp"
+#include "protocol/model/feature_set.hpp"
 
 namespace praetor::model {
 
@@ -19,6 +20,12 @@ status pass_acl_gate(acl_change& change, bool is_open);
 bool writes_template(const acl_change& change);
 /// The error for such a change while the gate `policy-templates` is closed.
 error template_gate_closed();
+
+/// The gate `program-templates`, in this datacenter and in the others. Older
+/// servers store such a link, but it grants nothing there. So only the API is
+/// gated: replication must go on, because it also revokes permissions.
+status check_program_templates(acl_change& change, feature_set local,
+                               feature_set remote);
 
 /// The gate `single-sign-on`. While it is closed, a replicated token loses its
 /// user instead of being rejected.

@@ -1,5 +1,6 @@
 #include "protocol/model/acl/acl_templates.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
@@ -15,8 +16,12 @@ namespace {
 constexpr std::string_view name_placeholder = "{{.Name}}";
 constexpr std::size_t template_variable_max = 256;
 constexpr char packed_variable_mark = '\3';
+constexpr std::string_view application_template = "builtin/application";
+constexpr std::string_view discovery_template = "builtin/discovery";
+constexpr std::string_view registrar_template = "builtin/registrar";
 
-// The IDs are Consul's, and are part of the hashes of tokens and roles.
+// The IDs are part of the hashes of tokens and roles. Those below 100 are
+// Consul's.
 constexpr policy_template builtin_templates[] = {
     {"builtin/api-gateway", "00000000-0000-0000-0000-000000000008",
      "Lets an API gateway register itself and read the catalog and the mesh "
@@ -25,6 +30,30 @@ constexpr policy_template builtin_templates[] = {
      "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nservice \"{{.Name}}\" {\n\tpolicy = \"write\"\n}"},
+    // Leader elections use "service/". Spring reads "config/", and appends a
+    // profile to a name with a comma.
+    {application_template, "00000000-0000-0000-0000-000000000101",
+     "Lets an application register itself, discover services, read its "
+     "settings, and use its own keys and locks.",
+     "\nservice \"{{.Name}}\" {\n\tpolicy = \"write\"\n}"
+     "\nservice \"{{.Name}}-sidecar-proxy\" {\n\tpolicy = \"write\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nsession_prefix \"\" {\n\tpolicy = \"write\"\n}"
+     "\nkey_prefix \"{{.Name}}/\" {\n\tpolicy = \"write\"\n}"
+     "\nkey_prefix \"service/{{.Name}}/\" {\n\tpolicy = \"write\"\n}"
+     "\nkey_prefix \"config/{{.Name}}/\" {\n\tpolicy = \"read\"\n}"
+     "\nkey_prefix \"config/{{.Name}},\" {\n\tpolicy = \"read\"\n}"
+     "\nkey_prefix \"config/application/\" {\n\tpolicy = \"read\"\n}"
+     "\nkey_prefix \"config/application,\" {\n\tpolicy = \"read\"\n}"},
+    // Prometheus asks its agent for the name of the datacenter.
+    {discovery_template, "00000000-0000-0000-0000-000000000102",
+     "Lets a proxy or monitor read all services, nodes, prepared queries and "
+     "agents.",
+     "\nagent_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nquery_prefix \"\" {\n\tpolicy = \"read\"\n}"},
     {"builtin/dns", "00000000-0000-0000-0000-000000000005",
      "Lets DNS lookups read nodes, services and prepared queries.",
      "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
@@ -46,6 +75,11 @@ constexpr policy_template builtin_templates[] = {
      "\nagent_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nservice_prefix \"\" {\n\tpolicy = \"write\"\n}"},
+    {registrar_template, "00000000-0000-0000-0000-000000000103",
+     "Lets a registrar register any service with an agent.",
+     "\nagent_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"write\"\n}"},
     {service_template, "00000000-0000-0000-0000-000000000003",
      "Lets a service and its sidecar proxy register themselves and discover "
      "other services.",
@@ -55,11 +89,29 @@ constexpr policy_template builtin_templates[] = {
      "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"},
 };
 
+status check_application_name(const std::string& subject,
+                              const std::string& name) {
+  if (name.size() > template_variable_max || !consists_of(name, "-_.") ||
+      trimmed(name, "-_.") != name)
+    return bad_input(subject + " has an invalid name. Use up to " +
+                     std::to_string(template_variable_max) +
+                     " letters, digits, '-', '_' and '.', with a letter or "
+                     "digit at both ends");
+  // Vault's default path is "vault/".
+  if (name == "config" || name == "service" || name == "vault")
+    return bad_input(subject + " cannot have the name " + model::quoted(name) +
+                     ", because other programs keep their keys under that "
+                     "prefix. Write a policy instead");
+  return {};
+}
+
 status check_template_variable(const templated_policy& link) {
   auto value = variable_of(link);
   auto subject = "templated policy " + model::quoted(link.name);
   if (value.empty())
     return bad_input(subject + " requires the variable \"name\"");
+  if (link.name == application_template)
+    return check_application_name(subject, value);
   bool is_identity =
       link.name == service_template || link.name == node_template;
   if (is_identity ? is_identity_name(value)
@@ -89,6 +141,11 @@ const policy_template* find_policy_template(std::string_view name) {
 
 std::string variable_of(const templated_policy& link) {
   return link.variables ? link.variables->name : "";
+}
+
+bool is_program_template(std::string_view name) {
+  return name == application_template || name == discovery_template ||
+         name == registrar_template;
 }
 
 bool is_custom_template(std::string_view name) {

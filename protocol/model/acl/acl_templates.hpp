@@ -31,6 +31,9 @@ const policy_template* find_policy_template(std::string_view name);
 /// The value of the variable `name`, or an empty string.
 std::string variable_of(const templated_policy& link);
 
+/// Whether this is one of the built-in templates that Consul lacks.
+bool is_program_template(std::string_view name);
+
 /// Whether this name is outside "builtin/".
 bool is_custom_template(std::string_view name);
 

@@ -68,6 +68,8 @@ public:
     if (is_new || (node && changes(x, *node)))
       if (auto ok = may_put(x.node); !ok)
         return ok;
+    if (is_open_registration(x))
+      return {};
     if (x.service)
       if (auto ok = may_put(name, *x.service); !ok)
         return ok;
@@ -303,6 +305,14 @@ private:
                : status();
   }
   status all() const { return require(who_, resource::acl, access::write); }
+
+  // The name of the servers' own service always needs its permission.
+  bool is_open_registration(const model::catalog_register& command) const {
+    return known_.has_open_discovery && known_.is_from_agent &&
+           (!command.service ||
+            !model::equal_folded(command.service->name, server_service)) &&
+           writes_node(command.node.name).has_value();
+  }
 
   // A token that may deregister an instance with its node may also report that
   // the instance fails. An agent does so if the instance's token is gone, and

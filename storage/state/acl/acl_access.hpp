@@ -47,6 +47,8 @@ struct known_facts {
   bool has_node = false;
   /// The command is an agent's anti-entropy, not a request to the catalog API.
   bool is_from_agent = false;
+  /// An agent may register any service on a node that its token may write.
+  bool has_open_discovery = false;
 };
 
 /// The outcome of a command that is not allowed, with an error for the whole or
