@@ -19,6 +19,8 @@
 namespace praetor::actors {
 
 class metrics_registry;
+struct empty_lookup_board;
+std::shared_ptr<empty_lookup_board> make_empty_lookup_board();
 
 struct shared_state {
   published_state state;
@@ -29,6 +31,7 @@ struct shared_state {
   shutdown_status shutdown;
   mutable enrollment_status enrollment;
   mutable job_board jobs;
+  std::shared_ptr<empty_lookup_board> empty_lookups = make_empty_lookup_board();
   /// A gauge that the `blocking_queries` actors of all loops update.
   mutable std::atomic<std::uint64_t> blocked_queries{0};
   /// Counted since the start by the threads that read history files. Null

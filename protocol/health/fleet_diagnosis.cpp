@@ -2,6 +2,7 @@
 
 #include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/health/empty_lookups.hpp"
 #include "protocol/health/request_window.hpp"
 
 #include <algorithm>
@@ -27,6 +28,9 @@ std::string describe_group(const problem_group& group) {
     text.replace(at, hosts_marker.size(), nodes);
   if (group.problem.check == "lookups" && !group.problem.subject.empty())
     text += ": " + group.problem.subject;
+  if (group.problem.check == permissions_check &&
+      !group.problem.subject.empty())
+    text += ". It lacks " + group.problem.subject;
   if (auto minutes = group.problem.seconds / 60; minutes > 1)
     text += " (for " + std::to_string(minutes) + " minutes)";
   if (nodes.ends_with(" more"))
@@ -198,7 +202,7 @@ void judge_reports(const cluster_facts& facts, std::vector<finding>& out) {
          (is_own ? "" : "The agent suggests: ") + printable(problem.advice),
          {},
          group.nodes});
-    if (!problem.subject.empty())
+    if (!problem.subject.empty() && problem.check != permissions_check)
       (problem.check == "lookups" ? out.back().services
                                   : out.back().hosts) = {problem.subject};
   }

@@ -1,5 +1,6 @@
 #include "actors/agent/diagnostics/cluster_review.hpp"
 
+#include "protocol/health/empty_lookups.hpp"
 #include "storage/state/catalog/catalog_summary.hpp"
 #include "storage/state/review/review.hpp"
 
@@ -17,7 +18,9 @@ void redact(health::agent_problem& problem, const model::rights& rights) {
   if (!rights->allows(model::resource::operators, model::access::read) ||
       !rights->allows_reading_all(model::resource::node))
     problem.detail.clear();
-  if (!storage::reads_whole_catalog(rights.get()))
+  if (!storage::reads_whole_catalog(rights.get()) ||
+      (names_keys(problem) &&
+       !rights->allows_reading_all(model::resource::key)))
     problem.subject.clear();
 }
 

@@ -216,6 +216,8 @@ void health_monitor::collect_problems() {
   auto gaps = find_security_gaps(*context_->current_config(), encrypts_gossip_);
   found.insert(found.end(), gaps.begin(), gaps.end());
   std::ranges::move(find_client_limits(*context_), std::back_inserter(found));
+  std::ranges::move(check_client_tokens(self_, context_, schedule_.interval()),
+                    std::back_inserter(found));
   std::set<std::string> seen;
   auto jobs = current_jobs(*context_);
   now = context_->time->now(); // not before the time of any record

@@ -1,5 +1,6 @@
 #include "actors/agent/diagnostics/token_checks.hpp"
 
+#include "actors/messages/empty_lookup_board.hpp"
 #include "http/uri.hpp"
 
 #include <set>
@@ -87,27 +88,36 @@ void judge_own_token(const agent_context& context, const std::string& secret,
   }
 }
 
+using rights_handler = std::function<void(const result<model::rights>&)>;
+
 // Bypasses the agent's token cache, whose contents must depend only on the
-// requests of clients.
-void resolve_own_token(caf::scheduled_actor* self,
-                       const agent_context_ptr& context,
-                       const std::string& secret) {
+// requests of clients. An outage says nothing about a token, so `done` is not
+// called then.
+void examine_token(caf::scheduled_actor* self, const agent_context_ptr& context,
+                   const std::string& secret, copy_use copy,
+                   const rights_handler& done) {
+  if (context->access->is_known_here(secret)) {
+    auto state = context->published->state.newest();
+    if (context->published->raft.has_caught_up())
+      done(context->access->rights_of(secret, *state));
+    return;
+  }
   ask_keeper(self, {context->access, context->cluster, context->datacenters},
              {.target = "/v1/internal/acl/rules?datacenter=" +
                         http::encode_query(context->config().datacenter),
               .token = secret,
-              .copy = copy_use::kept},
+              .copy = copy},
              [=](const http::api_response& response) {
                if (response.status == 403)
-                 return judge_own_token(*context, secret, response.failure());
+                 return done(response.failure());
                if (!response.is_ok())
-                 return; // an outage says nothing about the token
+                 return;
                access_control scratch(context->access->rules(), context->tokens,
                                       context->time);
-               scratch.learn(secret, response.body);
+               scratch.learn(secret, response.body,
+                             response.header_value(accessor_header));
                auto state = context->published->state.newest();
-               judge_own_token(*context, secret,
-                               scratch.rights_of(secret, *state));
+               done(scratch.rights_of(secret, *state));
              });
 }
 
@@ -139,13 +149,30 @@ void check_own_tokens(caf::scheduled_actor* self,
   if (tokens->user.empty())
     for (const auto& job : {default_token_job, open_default_token_job})
       context->published->jobs.forget(job);
-  auto state = context->published->state.newest();
   for (const auto& secret : secrets)
-    if (!context->access->is_known_here(secret))
-      resolve_own_token(self, context, secret);
-    else if (context->published->raft.has_caught_up())
-      judge_own_token(*context, secret,
-                      context->access->rights_of(secret, *state));
+    examine_token(
+        self, context, secret, copy_use::kept,
+        [=](const auto& rights) { judge_own_token(*context, secret, rights); });
+}
+
+std::vector<health::agent_problem>
+check_client_tokens(caf::scheduled_actor* self,
+                    const agent_context_ptr& context, span interval) {
+  const auto board = context->published->empty_lookups;
+  if (!context->access || !board->has_lookups)
+    return {};
+  std::unique_lock lock(board->mutex);
+  const auto secrets = board->lookups.advance(context->time->now(), interval);
+  board->has_lookups = !board->lookups.empty();
+  auto problems = board->lookups.problems(context->node_name());
+  lock.unlock();
+  for (const auto& secret : secrets)
+    examine_token(
+        self, context, secret, copy_use::if_lookup, [=](const auto& rights) {
+          const std::scoped_lock guard(board->mutex);
+          board->lookups.set_rights(secret, rights ? *rights : nullptr);
+        });
+  return problems;
 }
 
 } // namespace praetor::actors

@@ -4,6 +4,7 @@
 // before a request reveals it.
 
 #include "actors/agent/context.hpp"
+#include "protocol/health/agent_report.hpp"
 
 namespace praetor::actors {
 
@@ -15,5 +16,11 @@ std::string dns_token_source(const own_tokens& tokens);
 /// Reports to the job board. Requires that ACLs are enabled.
 void check_own_tokens(caf::scheduled_actor* self,
                       const agent_context_ptr& context);
+
+/// Returns the clients whose results ACLs hide. It resolves each of their
+/// tokens once in the interval, for later calls.
+std::vector<health::agent_problem>
+check_client_tokens(caf::scheduled_actor* self,
+                    const agent_context_ptr& context, span interval);
 
 } // namespace praetor::actors

@@ -6,6 +6,7 @@
 #include "actors/serving/clients/accounting.hpp"
 #include "actors/serving/clients/outcomes.hpp"
 #include "actors/serving/http/audit_trail.hpp"
+#include "actors/serving/http/lookup_watch.hpp"
 #include "actors/serving/http/session_states.hpp"
 #include "actors/serving/open_request.hpp"
 #include "actors/serving/request_times.hpp"
@@ -113,6 +114,7 @@ struct http_session_state {
   request_times times;
   request_usage usage;
   outcome_watch outcome;
+  lookup_watch lookup;
   /// Identifies the client to `blocking_queries`. It is reused across queries.
   waiting_client_ptr client;
 };

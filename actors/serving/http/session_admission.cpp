@@ -22,6 +22,7 @@ void end_counting(http_session_state& session, const http::rendered* response) {
   const auto& services = *session.services;
   if (response)
     session.usage.end(services, *response);
+  session.lookup.end(session, response);
   if (auto sample = session.outcome.end(
           services, response ? response->status : 0,
           response && response->body ? *response->body : std::string_view()))
@@ -45,6 +46,7 @@ bool admit_active_request(http_session_state& session, const open_request& call,
     session.outcome.await_name(services,
                                {.address = session.stream->peer_address()},
                                session.usage.client(), request);
+  session.lookup.begin(session, routed);
   identify_connection(session, call, token);
   if (throttle_request(call, services, request, routed, token))
     return false;
