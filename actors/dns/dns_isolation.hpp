@@ -7,18 +7,31 @@
 #include "protocol/base/ip_network.hpp"
 
 #include <functional>
+#include <istream>
 
 namespace praetor::actors {
 
 struct dns_question;
 struct dns_responder_state;
 
-/// Loopback, the host's addresses, and the networks of its container bridges.
+struct kernel_route {
+  std::string interface;
+  ip_network destination;
+  std::optional<ip_address> gateway = {};
+};
+
+/// Parses /proc/net/route and /proc/net/ipv6_route.
+std::vector<kernel_route> parse_routes(std::istream& ipv4, std::istream& ipv6);
+
+/// Loopback, the host's addresses, the networks of its container bridges, and
+/// the containers to which it routes.
 class local_sources {
 public:
   local_sources() = default;
-  local_sources(const std::vector<interface_address>& interfaces,
-                const std::function<bool(const std::string&)>& is_bridge);
+  local_sources(
+      const std::vector<interface_address>& interfaces,
+      const std::vector<kernel_route>& routes,
+      const std::function<std::string(const std::string&)>& driver_of);
 
   bool contains(const ip_address& source) const;
 
