@@ -39,6 +39,10 @@ void link_additional_records(reply& message) {
     }
 }
 
+std::string fixed_bytes(const record& answer) {
+  return {answer.fixed.begin(), answer.fixed.begin() + answer.fixed_size};
+}
+
 // The type and the data of each answer, sorted.
 std::vector<std::pair<std::uint16_t, std::string>>
 answers_in(std::string_view response) {
@@ -46,13 +50,10 @@ answers_in(std::string_view response) {
   std::vector<std::pair<std::uint16_t, std::string>> answers;
   if (!decode_response(response, message))
     return answers;
-  for (const auto& answer : message.answers) {
-    std::string data(answer.fixed.begin(),
-                     answer.fixed.begin() + answer.fixed_size);
-    answers.emplace_back(
-        answer.type,
-        data.append(message.at(answer.target)).append(message.at(answer.text)));
-  }
+  for (const auto& answer : message.answers)
+    answers.emplace_back(answer.type, fixed_bytes(answer)
+                                          .append(message.at(answer.target))
+                                          .append(message.at(answer.text)));
   std::ranges::sort(answers);
   return answers;
 }
@@ -68,7 +69,6 @@ std::string question_key(const query_message& question) {
 
 std::string query_for_key(std::string_view key) {
   constexpr std::string_view header("\0\0\1\0\0\1\0\0\0\0\0\1", header_size);
-  constexpr std::string_view edns_4096("\0\0\x29\x10\0\0\0\0\0\0\0", 11);
   std::size_t end = 0;
   while (end < key.size() && key[end] != 0)
     end += 1U + static_cast<std::uint8_t>(key[end]);
@@ -77,9 +77,14 @@ std::string query_for_key(std::string_view key) {
   std::string query(header);
   query += key.substr(0, end);
   byte_reader input(key.substr(end));
-  for (const auto number : {input.varint(), input.varint()})
-    query += {static_cast<char>(number >> 8U), static_cast<char>(number)};
-  return query += edns_4096;
+  auto append_numbers = [&](std::initializer_list<std::uint64_t> numbers) {
+    for (const auto number : numbers)
+      query += {static_cast<char>(number >> 8U), static_cast<char>(number)};
+  };
+  append_numbers({input.varint(), input.varint()});
+  query += '\0'; // the owner of the OPT record
+  append_numbers({type::opt, refresh_udp_size, 0, 0, 0});
+  return query;
 }
 
 std::size_t sample_size(std::string_view query, transport via,
@@ -107,6 +112,29 @@ bool has_alias(std::string_view response) {
   return std::ranges::any_of(answers_in(response), [](const auto& answer) {
     return answer.first == type::cname;
   });
+}
+
+std::vector<std::string> aliased_services(std::string_view response,
+                                          const settings& rules) {
+  reply message((query_message()));
+  std::vector<std::string> services;
+  if (!decode_response(response, message))
+    return services;
+  for (const auto* section : {&message.answers, &message.additional})
+    for (const auto& alias : *section) {
+      wire_name name{};
+      std::size_t offset = 0;
+      if ((alias.type != type::cname && alias.type != type::srv) ||
+          !read_name(message.at(alias.target), offset, name))
+        continue;
+      auto target =
+          parse_question(name, type::a, {rules.domain, rules.alt_domain});
+      if (target.what == asked::kind::service && target.peer.empty() &&
+          (target.datacenter.empty() ||
+           equals_ignoring_case(target.datacenter, rules.datacenter)))
+        services.push_back(std::move(target.name));
+    }
+  return services;
 }
 
 bool has_answers_of(std::string_view earlier, std::string_view response,
@@ -143,10 +171,7 @@ std::string replay(std::string_view query, transport via, const settings& rules,
     if (is_service)
       chance.shuffle(answers);
     auto first = std::ranges::find_if(answers, [&](const record& answer) {
-      return !first_address.empty() &&
-             first_address ==
-                 std::string(answer.fixed.begin(),
-                             answer.fixed.begin() + answer.fixed_size);
+      return !first_address.empty() && first_address == fixed_bytes(answer);
     });
     if (first != answers.end())
       std::rotate(answers.begin(), first, first + 1);

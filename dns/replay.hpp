@@ -7,9 +7,11 @@
 
 namespace praetor::dns {
 
+inline constexpr std::uint16_t refresh_udp_size = 4096;
+
 /// The same for all queries that can share a response.
 std::string question_key(const query_message& question);
-/// A query with that key, which accepts a large response.
+/// A query with that key, which accepts a response of `refresh_udp_size`.
 std::string query_for_key(std::string_view key);
 
 /// The most instances in a response to the query; 0 if only its size is
@@ -20,6 +22,9 @@ std::size_t sample_size(std::string_view query, transport via,
 std::size_t answer_count(std::string_view response);
 bool is_name_error(std::string_view response);
 bool has_alias(std::string_view response);
+/// The services of this datacenter that its CNAME and SRV records point to.
+std::vector<std::string> aliased_services(std::string_view response,
+                                          const settings& rules);
 /// Whether two responses have the same result and answers, in any order.
 /// `earlier` may have more if the other `is_sample`.
 bool has_answers_of(std::string_view earlier, std::string_view response,

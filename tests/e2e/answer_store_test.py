@@ -82,6 +82,23 @@ def any_form(binary, home):
         relaunch(client)
 
 
+@test("the service behind an alias is kept current too")
+def alias(binary, home):
+    server = start_server(binary, home)
+    client = start_client(binary, home, server, telemetry=METRICS)
+    add_instances(server, "web", [0])
+    server.put("/v1/catalog/register", {
+        "Node": "db1", "Address": ADDRESS,
+        "Service": {"Service": "www", "Address": "web.service.consul"}})
+    equal(addresses(client, "www"), {"127.8.0.1"})
+    until_refreshed(client, 2)
+    add_instances(server, "web", [0], network=7)
+    until_refreshed(client, 3)
+    server.kill()
+    for name in "www", "web":
+        equal(addresses(client, name), {"127.7.0.1"})
+
+
 @test("steady reads stay on the host, and see its writes and revocations")
 def steady(binary, home):
     acl = {**ACL, "token_ttl": "1h"}

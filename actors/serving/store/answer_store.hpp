@@ -203,7 +203,8 @@ private:
                    const reply_facts& facts, instant now);
   void set_content(stored_copy& copy, const store_request& request,
                    const view_content_ptr& content);
-  stored_copy* want_service(const stored_read& read, instant now);
+  stored_copy* want_service(const stored_read& read, const std::string& name,
+                            instant now);
   void drop_packets(const stored_copy& service);
   void show(const subject& about, topic_copies* topic, modify_index index,
             instant now);

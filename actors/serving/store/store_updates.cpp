@@ -36,14 +36,17 @@ bool has_host_names(const model::record_set& records) {
   return found;
 }
 
-void note_first_address(stored_copy& copy, std::string_view response) {
+// Returns true if the copy has grown.
+bool note_first_address(stored_copy& copy, std::string_view response) {
   constexpr std::size_t samples_max = 128;
   const auto addresses = dns::addresses_in(response);
   auto& samples = copy.first_addresses;
+  const auto capacity = samples.capacity();
   if (samples.size() == samples_max)
     samples.erase(samples.begin());
   if (addresses.size() > 1)
     samples.push_back(addresses.front());
+  return samples.capacity() > capacity;
 }
 
 // Each kind of copy has its own share, so that a scan of keys or a flood of
@@ -194,9 +197,9 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
 }
 
 // Only a server that states `read_from` limits the records of a huge service.
-stored_copy* answer_store::want_service(const stored_read& read, instant now) {
+stored_copy* answer_store::want_service(const stored_read& read,
+                                        const std::string& name, instant now) {
   const bool is_spare = read.request.kind() == copy_kind::http;
-  const auto& name = read.request.service;
   auto* copy =
       copies_.find(*read.token, static_cast<char>(copy_kind::service) + name);
   if (copy == nullptr) {
@@ -240,7 +243,10 @@ void answer_store::end_refresh(const stored_read& read, bool has_succeeded,
   copy->is_refreshing = false;
   if (has_succeeded && copy->kind() == copy_kind::service)
     drop_packets(*copy);
-  if (!is_steady(*copy, now) || copy->is_sample)
+  // The next patch of a copy that keeps changing needs its records.
+  const bool is_busy =
+      read.sent_at < copy->refreshed_at + std::chrono::seconds(1);
+  if ((!is_steady(*copy, now) && !is_busy) || copy->is_sample)
     copies_.pack(*copy);
   copy->has_failed = !has_succeeded || !copy->content;
   if (copy->has_failed || !read.is_first)
@@ -265,7 +271,7 @@ std::optional<view_snapshot> answer_store::complete(const stored_read& read,
     fetched->content = copy->content ? copy->content : fetched->content;
     review(*copy, now);
     if (copy->about.is_service && reply.facts.read_from > 0)
-      want_service(read, now);
+      want_service(read, read.request.service, now);
   }
   if (fetched->records())
     wake_by(now + steady_pause_max);
@@ -281,7 +287,7 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
   bool is_needed = dns::is_settled(reply.bytes) && (copy || !read.is_refresh);
   if (is_needed && !read.is_refresh && read.request.about.is_service &&
       facts.changed_at > 0)
-    if (auto* service = want_service(read, now)) {
+    if (auto* service = want_service(read, read.request.service, now)) {
       show(service->about, service->topic, facts.changed_at, now);
       is_needed = !service->content || service->is_sample ||
                   service->has_aliases || is_behind(*service) ||
@@ -317,8 +323,15 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
       review(*copy, now);
     }
   }
-  if (copy && dns_.weighted_order)
-    note_first_address(*copy, reply.bytes);
+  if (copy && copy->has_aliases && facts.read_from > 0)
+    for (const auto& name : dns::aliased_services(reply.bytes, dns_)) {
+      want_service(read, name, now);
+      // The server states only when the alias itself has changed.
+      if (!read.is_refresh)
+        shown_ = std::max(shown_, facts.state_index.value_or(0));
+    }
+  if (copy && dns_.weighted_order && note_first_address(*copy, reply.bytes))
+    copies_.set_content(*copy, copy->content, copy->share); // to charge it
   if (read.is_refresh)
     end_refresh(read, is_needed && copy && facts.state_index, now);
   copies_.trim();

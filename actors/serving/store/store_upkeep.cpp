@@ -44,13 +44,16 @@ std::size_t size_of(const view_content& content) {
   return response.body ? response.body->size() : 0;
 }
 
-// The idle copies of a topic that keeps changing share four reads per second.
-span idle_spacing(const stored_copy& copy, instant now) {
-  if (now - copy.read_at > polled_time ||
-      size_of(*copy.content) > rare_bytes_max)
-    return rare_spacing;
-  return std::clamp<span>(250ms * static_cast<int>(copy.topic->copies.size()),
-                          steady_spacing, rare_spacing);
+// A copy that is behind what its host has seen cannot answer in an outage, so
+// it is read again at once. This bounds that cost for a topic that keeps
+// changing: the more copies it has, the fewer reads they get together.
+span catch_up_spacing(const stored_copy& copy, std::size_t agents) {
+  const auto copies =
+      static_cast<int>(std::min<std::size_t>(copy.topic->copies.size(), 100));
+  const auto sent_bytes = copy.records() ? 0 : size_of(*copy.content);
+  return std::min(rare_spacing,
+                  std::max<span>({2ms * copies * copies, pace(agents),
+                                  4us * static_cast<int>(sent_bytes)}));
 }
 
 } // namespace
@@ -111,14 +114,18 @@ answer_store::need_of(const stored_copy& copy, instant now) const {
   if (copy.watch != 0)
     return std::nullopt;
   const bool is_in_demand = copy.read_at > copy.refreshed_at;
-  // Until it is read again, it could not answer in an outage.
-  if (is_behind(copy) && !copy.is_spare && copy.kind() != copy_kind::dns)
-    return refresh_need{
-        std::max(
-            {at_once.due, copy.watched_at + steady_spacing,
-             copy.refreshed_at +
-                 (is_in_demand ? steady_spacing : idle_spacing(copy, now))}),
-        is_in_demand};
+  const bool is_optional =
+      copy.is_spare || (copy.kind() == copy_kind::dns && copy.about.is_service);
+  if (is_behind(copy) && !is_optional) {
+    const bool is_in_use = now - copy.read_at <= polled_time;
+    const auto spacing =
+        std::min(is_in_use ? catch_up_spacing(copy, agents_) : rare_spacing,
+                 is_in_demand ? steady_spacing : rare_spacing);
+    return refresh_need{std::max({at_once.due, copy.watched_at + steady_spacing,
+                                  copy.refreshed_at + spacing}),
+                        is_in_demand ||
+                            copy.topic->copies.size() <= running_max};
+  }
   if (now < copy.watched_at + watch_pause)
     return refresh_need{copy.watched_at + watch_pause};
   if (copy.is_unverified)
@@ -331,10 +338,9 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
   ++running_refreshes_;
   const request_plan plan{.sent_for = request_plan::purpose::refresh};
   if (copy.kind() == copy_kind::dns) {
-    constexpr std::size_t datagram_bytes_max = 4096;
     const bool needs_tcp =
         copy.content &&
-        store_timing::size_of(*copy.content) > datagram_bytes_max;
+        store_timing::size_of(*copy.content) > dns::refresh_udp_size;
     remote_question query{dns::query_for_key(copy.key().substr(1)),
                           needs_tcp ? dns::transport::tcp : dns::transport::udp,
                           dns_, secret};
@@ -392,7 +398,8 @@ void answer_store::pack_idle(store_work& work, instant now) {
   constexpr span pause = std::chrono::milliseconds(50);
   std::size_t packed = 0;
   while (auto* copy = copies_.oldest_unpacked()) {
-    const auto due = copy->read_at + store_timing::unpacked_time;
+    const auto due = std::max(copy->read_at + store_timing::unpacked_time,
+                              copy->refreshed_at + store_timing::watch_pause);
     if (due > now || packed >= packed_at_once) {
       work.next = std::min(
           work.next, std::clamp(due, now + pause, now + steady_pause_max));

@@ -406,6 +406,20 @@ TEST_CASE_FIXTURE(followed_host,
   CHECK(find(std::string(web) + "&tag=7") == "99");
 }
 
+TEST_CASE_FIXTURE(followed_host, "a token keeps up with what another sees") {
+  put(web, body);
+  run(1min);
+  const auto idle = std::exchange(token, "busy");
+  for (int i = 0; i < 25; ++i) {
+    change(web_topic, std::to_string(i));
+    put(web, body, index);
+    run(100ms);
+  }
+  answers->set_level(agent::service_level::none, now);
+  token = idle;
+  CHECK(find(web) == "24");
+}
+
 TEST_CASE_FIXTURE(followed_host, "a response that spans topics is polled") {
   const auto* const target = "/v1/catalog/services?stale&node-meta=rack:a";
   put(target, body);
