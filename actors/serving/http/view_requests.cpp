@@ -160,11 +160,11 @@ bool serve_through_store(http_session_state& session, const open_request& call,
                   : std::nullopt;
   if (!kept)
     return false;
-  auto fetch = std::make_shared<store_fetch>(store_fetch{services.store.get(),
-                                                         services.time,
-                                                         services.cluster,
-                                                         {*std::move(kept)},
-                                                         {}});
+  auto fetch = std::make_shared<store_fetch>();
+  fetch->store = services.store.get();
+  fetch->time = services.time;
+  fetch->servers = services.cluster;
+  fetch->read.request = *std::move(kept);
   const auto now = services.time->now();
   if (auto hit = services.store->begin(fetch->read, rpc, now)) {
     come_back(call, services);

@@ -222,7 +222,7 @@ void prepare_attempt(server_client_state& state, client_job& job,
   seal(rpc.request, terms_for(state, job));
 }
 
-void send_call(server_client_ptr self, read_batch::group group) {
+void send_call(server_client_ptr self, read_batch::group&& group) {
   auto rpc = std::make_shared<pending_call>(pending_call{std::move(group)});
   bool is_later_step = select_transfer_server(self->state, rpc->request);
   auto new_job = make_call_job(self, *rpc);
@@ -269,7 +269,7 @@ void flush_reads(server_client_ptr self) {
 }
 
 caf::typed_response_promise<remote_reply> call(server_client_ptr self,
-                                               remote_request request) {
+                                               remote_request&& request) {
   auto promise = self->make_response_promise<remote_reply>();
   caf::response_promise& client = promise;
   request.policy = &policy_of(request); // at most one lookup

@@ -269,6 +269,13 @@ private:
   std::function<void()> wake_;
   instant wake_at_ = instant::max();
 
+  /// Identical reads share a reply, which has to be applied only once.
+  struct {
+    std::uint64_t serial = 0;
+    view_snapshot head; // without its content, which must not stay in memory
+    std::weak_ptr<const view_content> content;
+  } last_reply_;
+
   agent::cluster_history history_;
   unsaved_change unsaved_ = unsaved_change::none;
 };

@@ -25,7 +25,7 @@ bool finish_store_fetch(const store_fetch& fetch, const remote_reply& reply) {
 
 void fetch_through_store(caf::scheduled_actor* self,
                          const std::shared_ptr<store_fetch>& fetch,
-                         remote_request rpc) {
+                         remote_request&& rpc) {
   const bool may_misfit =
       fetch->read.base.records() && fetch->read.base.misfits < 2;
   auto again = may_misfit ? std::make_shared<remote_request>(rpc) : nullptr;

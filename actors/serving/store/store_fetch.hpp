@@ -10,8 +10,8 @@
 namespace praetor::actors {
 
 struct store_fetch {
-  answer_store* store;
-  const clock* time;
+  answer_store* store = nullptr;
+  const clock* time = nullptr;
   cluster_client_actor servers;
   stored_read read;
   /// Gets the whole result, or a copy in an outage. Null: the reply's failure.
@@ -20,6 +20,6 @@ struct store_fetch {
 
 void fetch_through_store(caf::scheduled_actor* self,
                          const std::shared_ptr<store_fetch>& fetch,
-                         remote_request rpc);
+                         remote_request&& rpc);
 
 } // namespace praetor::actors

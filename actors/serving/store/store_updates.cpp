@@ -258,6 +258,13 @@ std::optional<view_snapshot> answer_store::complete(const stored_read& read,
                                                     const remote_reply& reply,
                                                     instant now) {
   const std::scoped_lock lock(mutex_);
+  const bool may_be_shared = !read.is_refresh && !read.request.is_internal;
+  if (may_be_shared && reply.facts.serial == last_reply_.serial)
+    if (auto content = last_reply_.content.lock()) {
+      std::optional same = last_reply_.head;
+      same->content = std::move(content);
+      return same;
+    }
   auto fetched = read_view_reply(reply, read.base, {}, copies_.records(), now);
   if (!fetched)
     return std::nullopt;
@@ -272,6 +279,11 @@ std::optional<view_snapshot> answer_store::complete(const stored_read& read,
     review(*copy, now);
     if (copy->about.is_service && reply.facts.read_from > 0)
       want_service(read, read.request.service, now);
+  }
+  if (may_be_shared && reply.facts.serial > 0) {
+    last_reply_.serial = reply.facts.serial;
+    last_reply_.head = *fetched;
+    last_reply_.content = std::exchange(last_reply_.head.content, nullptr);
   }
   if (fetched->records())
     wake_by(now + steady_pause_max);

@@ -107,6 +107,18 @@ TEST_CASE_FIXTURE(host, "the newest answer stays, whatever arrives later") {
   CHECK(find(web) == "none");
 }
 
+TEST_CASE_FIXTURE(host, "reads that share a reply get its result") {
+  const auto read = begin(web);
+  for (modify_index index = 1; const auto* body : {"first", "second"}) {
+    const auto shared = reply(body, ++index);
+    for (int i = 0; i < 2; ++i) {
+      const auto result = answers->complete(read, shared, now);
+      CHECK(body_of(result) == body);
+      CHECK(result.value_or(view_snapshot()).index == index);
+    }
+  }
+}
+
 TEST_CASE_FIXTURE(host, "a token loses its answers with its permissions") {
   grant = {7, 1h};
   put(web, "instances");
