@@ -14,6 +14,7 @@
 #include "http/replies.hpp"
 #include "storage/state/acl/sign_on_export.hpp"
 #include "storage/state/discovery/updater.hpp"
+#include "storage/state/enrollment/table.hpp"
 #include "storage/state/kv/key_restorer.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/quota/growth.hpp"
@@ -189,6 +190,8 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
     return "virtual IPs or peerings require the current-api";
   if (lacks(feature_id::enrollment) && archived.enrollment)
     return "agent CA requires the enrollment";
+  if (lacks(feature_id::ephemeral_hosts) && has_ephemeral_records(archived))
+    return "join tokens or hosts require the ephemeral-hosts";
   if (lacks(feature_id::client_limits) && archived.client_limits)
     return "rate limits require the client-limits";
   if (lacks(feature_id::local_logins) &&

@@ -85,6 +85,8 @@ result<boost::json::object> host_defaults(const model::host_identity& identity,
   set("tls.internal_rpc.verify_incoming", true);
   set("tls.internal_rpc.verify_server_hostname", true);
   set("acl.tokens.dns", host.dns_token.secret);
+  if (host.forget_after != span{})
+    set("advertise_reconnect_timeout", format_duration(host.forget_after));
   if (host.role == model::host_role::client)
     return settings;
   set("server", true);

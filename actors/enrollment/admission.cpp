@@ -3,11 +3,37 @@
 #include "http/pki/host_certificates.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/enrollment/join_token.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 #include <algorithm>
 
 namespace praetor::actors {
+namespace {
+
+bool has_raft_peer_at(const std::vector<std::string>& raft_addresses,
+                      const std::string& host) {
+  return std::ranges::any_of(raft_addresses, [&](const std::string& address) {
+    return address.starts_with(health::join_host_port(host, ""));
+  });
+}
+
+// Gossip notices a loss only after some time. A host must wait for that if it
+// probably replaces the member, or if no operator would repeat its command.
+bool may_be_successor(const storage::state& state,
+                      const model::host_request& request,
+                      const name_holder& member,
+                      const std::vector<std::string>& raft_addresses) {
+  auto token = token_of_join_secret(state, request.join_secret);
+  auto host = storage::find_host_by_name(state, request.node);
+  return std::ranges::count(request.addresses, member.address) > 0 ||
+         (host && host->role == model::host_role::server &&
+          !has_raft_peer_at(raft_addresses, member.address)) ||
+         model::is_generated_secret(request.join_secret) ||
+         (token && token->forget_after != span{});
+}
+
+} // namespace
 
 storage::join_token_ptr token_of_join_secret(const storage::state& state,
                                              std::string_view secret) {
@@ -36,6 +62,11 @@ result<storage::host_ptr> authenticate_host(const storage::state& current,
                     "; to enroll it again, empty its data directory and use a "
                     "new join token");
   return host;
+}
+
+bool is_join_rejection(const error& failure) {
+  return failure.code == errc::denied || failure.code == errc::conflict ||
+         failure.code == errc::bad_input || failure.code == errc::not_found;
 }
 
 status check_join_token(const storage::state& state,
@@ -79,7 +110,10 @@ status check_name_is_free(const storage::state& state,
     if (is_same_node && may_write_node)
       return {};
     if (member->is_alive)
-      return in_use(is_same_node ? errc::unavailable : errc::conflict,
+      return in_use(is_same_node || may_be_successor(state, request, *member,
+                                                     raft_addresses)
+                        ? errc::unavailable
+                        : errc::conflict,
                     "a live node");
   }
   if (is_enrolled && host->generation == 0 &&
@@ -91,9 +125,7 @@ status check_name_is_free(const storage::state& state,
   auto node = state.catalog.node(request.node);
   if (member == nullptr && node && is_enrolled &&
       host->role == model::host_role::server &&
-      std::ranges::none_of(raft_addresses, [&](const std::string& address) {
-        return address.starts_with(health::join_host_port(node->address, ""));
-      }))
+      !has_raft_peer_at(raft_addresses, node->address))
     return {};
   // This server's gossip may be incomplete, so the leader must agree.
   auto liveness = storage::member_check(state.catalog, request.node);

@@ -12,6 +12,7 @@ struct name_holder {
   std::string node_id;
   bool is_alive = false;
   bool is_server = false;
+  std::string address = {};
 };
 
 /// Null unless the whole secret matches. The token may be unusable.
@@ -27,6 +28,9 @@ result<storage::host_ptr> authenticate_host(const storage::state& current,
 /// The join token has expired according to the server's clock, but not the
 /// host's. The host then tries the other servers once.
 inline constexpr errc disputed_expiry = errc::unsupported;
+
+/// Whether a host gives up after this failure.
+bool is_join_rejection(const error& failure);
 
 /// Like `storage::check_enrollment`, but an expiry names both clocks.
 status check_join_token(const storage::state& state,

@@ -1,13 +1,12 @@
 #include "actors/enrollment/api_records.hpp"
 
-#include "http/cloud/discover.hpp"
+#include "http/cloud/server_address.hpp"
 #include "http/json/lenient_read.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "http/replies.hpp"
-#include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <boost/json.hpp>
@@ -52,14 +51,19 @@ result<span> certificate_ttl_in(const boost::json::value& body, span fallback) {
   return ttl;
 }
 
-status check_token_address(const std::string& address) {
-  if (address.size() > model::join_address_bytes_max)
-    return bad_input("an address may have at most 512 bytes");
-  if (http::cloud::is_auto_join(address))
-    return http::cloud::check_auto_join(address);
-  if (address.empty() || !consists_of(address, "-_.:[]"))
-    return bad_input("expected HOST, HOST:PORT or \"provider=...\"");
-  return {};
+status read_forget_after(const boost::json::value& body,
+                         model::join_token_record& record) {
+  if (http::text_of(body, "ForgetAfter").empty())
+    return {};
+  if (record.role == model::host_role::server)
+    return bad_input(
+        "a server cannot be ephemeral, because it has the CA's key");
+  auto absence = cluster_duration(body, "ForgetAfter", {});
+  if (!absence)
+    return absence.failure();
+  record.forget_after = *absence;
+  auto ok = model::check_forget_after(*absence);
+  return ok ? ok : named("ForgetAfter", ok.failure());
 }
 
 const char* join_token_status(const model::join_token_record& token,
@@ -80,6 +84,8 @@ void write_join_token(http::json_writer& json,
   json.field("ExpiresAt", format_time(token.expires_at / std::nano::den));
   json.field("Uses", token.uses);
   json.field("MaxUses", token.uses_max);
+  if (token.forget_after != span{})
+    json.field("ForgetAfter", format_duration(token.forget_after));
   json.field("Status", join_token_status(token, now));
 }
 
@@ -125,11 +131,11 @@ void write_public_host(http::json_writer& json,
 
 result<join_token_request> read_join_token_request(std::string_view body,
                                                    wall_ns now) {
-  constexpr span ttl_max = std::chrono::hours(10 * 365 * 24);
   constexpr std::size_t description_bytes_max = 256;
   auto json = read_cluster_body(body, {{"Role", json_kind::string},
                                        {"TTL", json_kind::string},
                                        {"Uses", json_kind::int64},
+                                       {"ForgetAfter", json_kind::string},
                                        {"Description", json_kind::string},
                                        {"Addresses", json_kind::array}});
   if (!json)
@@ -143,7 +149,7 @@ result<join_token_request> read_join_token_request(std::string_view body,
   auto ttl = cluster_duration(*json, "TTL", std::chrono::hours(24));
   if (!ttl)
     return ttl.failure();
-  if (*ttl <= span{} || *ttl > ttl_max)
+  if (*ttl <= span{} || *ttl > model::join_token_ttl_max)
     return bad_input("TTL must be positive and at most 87600h");
   record.created_at = now;
   record.expires_at = now + ttl->count();
@@ -151,6 +157,8 @@ result<join_token_request> read_join_token_request(std::string_view body,
       uses != nullptr && *uses < 0)
     return bad_input("Uses must not be negative");
   record.uses_max = http::number_of(*json, "Uses");
+  if (auto ok = read_forget_after(*json, record); !ok)
+    return ok.failure();
   record.description = http::text_of(*json, "Description");
   if (record.description.size() > description_bytes_max)
     return bad_input("Description may have at most 256 bytes");
@@ -160,7 +168,7 @@ result<join_token_request> read_join_token_request(std::string_view body,
       request.addresses.size() > model::join_addresses_max)
     return bad_input("Addresses must be a list of at most 16 strings");
   for (const auto& address : request.addresses)
-    if (auto ok = check_token_address(address); !ok)
+    if (auto ok = http::cloud::check_server_address(address); !ok)
       return bad_input("Addresses: " + ok.failure().text);
   return request;
 }
@@ -200,7 +208,9 @@ http::rendered_ptr render_enrollment(const storage::enrollment_table* table,
     json.key("Hosts");
     json.begin_array();
     for (const auto& host : table->names.values(""))
-      write_public_host(json, *host);
+      if (host->revoked_at == 0 || host->forget_after == span{} ||
+          !host->is_replaced)
+        write_public_host(json, *host);
     json.end_array();
   }
   json.end_object();

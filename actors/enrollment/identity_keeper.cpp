@@ -14,6 +14,7 @@
 #include "http/cloud/discover.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "protocol/base/error_hints.hpp"
+#include "protocol/model/enrollment/founding.hpp"
 #include "protocol/model/enrollment/identity_refresh.hpp"
 
 #include <set>
@@ -287,19 +288,23 @@ status refresh_identity(identity_keeper_ptr self) {
 
 // Repeated until the first refresh succeeds. A conflict means that an earlier
 // attempt was committed.
-void propose_first_trust(identity_keeper_ptr self) {
+void propose_first_records(identity_keeper_ptr self, std::size_t position) {
   auto& state = self->state;
-  const model::trust_create change{.trust = state.identity.trust,
-                                   .founder = state.identity.host};
+  const auto changes = founding_changes(state.identity);
+  if (position == changes.size()) {
+    if (auto ok = refresh_identity(self); !ok)
+      fail_refresh(self, ok.failure());
+    return;
+  }
   submit(self, state.cluster,
-         admit(to_command(change), command_origin::server, *state.shared),
-         [self](const model::outcome& outcome) {
+         admit(to_command(changes[position]), command_origin::server,
+               *state.shared),
+         [self, position](const model::outcome& outcome) {
            const auto& failure = outcome.failure;
-           auto ok = failure.code == errc::ok || failure.code == errc::conflict
-                         ? refresh_identity(self)
-                         : failure;
-           if (!ok)
-             fail_refresh(self, ok.failure());
+           if (failure.code == errc::ok || failure.code == errc::conflict)
+             propose_first_records(self, position + 1);
+           else
+             fail_refresh(self, failure);
          });
 }
 
@@ -308,7 +313,7 @@ void on_identity_timer(identity_keeper_ptr self) {
   if (state.pending == state.ticket)
     fail_refresh(self, fail(errc::timed_out, "the server did not respond"));
   else if (state.core.identity().is_founding)
-    propose_first_trust(self);
+    propose_first_records(self, 0);
   else if (auto ok = refresh_identity(self); !ok)
     fail_refresh(self, ok.failure());
 }

@@ -28,21 +28,36 @@ bool may_be_outdated(const enrollment_server_state& state) {
 }
 
 // The host repeats its request until this has succeeded.
-void confirm_generation(enrollment_server_ptr self,
-                        const model::host_confirm& change) {
+void update_host_record(enrollment_server_ptr self, const auto& change) {
   auto& state = self->state;
-  if (!state.confirming.insert(change.id).second)
+  if (!state.updating.insert(change.id).second)
     return;
   submit(self, state.cluster,
          admit(to_command(change), command_origin::server, *state.shared),
          [self, id = change.id](const model::outcome&) {
-           self->state.confirming.erase(id);
+           self->state.updating.erase(id);
          });
+}
+
+void hold_host_call(enrollment_server_state& state, const std::string& host_id,
+                    host_call call, span wait) {
+  if (auto previous = state.waiting.extract(host_id))
+    reject_host(previous.mapped(),
+                fail(errc::unavailable, "the host has sent a newer request"));
+  call.deadline = state.time->now() + wait;
+  state.waiting.emplace(host_id, std::move(call));
 }
 
 status refresh_host(enrollment_server_ptr self, host_call& call) {
   auto& state = self->state;
   auto current = state.shared->state.newest().shared();
+  // After an error, a host that was cut off would pause for long.
+  if (auto gone = storage::find_forgotten_host(
+          *current, http::host_id_for(call.request.credential))) {
+    update_host_record(self, model::host_readmit{gone->id});
+    hold_host_call(state, gone->id, call, std::chrono::seconds(1));
+    return {};
+  }
   auto found =
       authenticate_host(*current, call.request, may_be_outdated(state));
   if (!found)
@@ -61,18 +76,16 @@ status refresh_host(enrollment_server_ptr self, host_call& call) {
   const auto generation = storage::trust_of(*current)->generation;
   if (request.generation > host.generation &&
       request.generation <= generation) {
-    confirm_generation(self, {.id = host.id, .generation = request.generation});
+    update_host_record(
+        self,
+        model::host_confirm{.id = host.id, .generation = request.generation});
     wait = std::min<span>(wait, std::chrono::seconds(1));
   }
   if (renews || wait == span{} || request.generation != generation) {
     send_identity(state, call);
     return {};
   }
-  if (auto previous = state.waiting.extract(host.id))
-    reject_host(previous.mapped(),
-                fail(errc::unavailable, "the host has sent a newer request"));
-  call.deadline = state.time->now() + wait;
-  state.waiting.emplace(host.id, call);
+  hold_host_call(state, host.id, call, wait);
   return {};
 }
 
@@ -122,7 +135,8 @@ void track_name_holder(enrollment_server_state& state,
   const bool is_reaped = change.what == gossip::change::reaped;
   const name_holder holder{.node_id = tag(member, "id"),
                            .is_alive = !is_reaped && gossip::is_present(member),
-                           .is_server = is_server(member)};
+                           .is_server = is_server(member),
+                           .address = member.at.host};
   if (is_reaped)
     state.members.erase(model::fold(member.name));
   else

@@ -62,7 +62,8 @@ struct enrollment_server_state : enrollment_server_parts {
   // These three are by host ID.
   std::map<std::string, host_call> waiting;
   std::map<std::string, host_usage> usage; // since `usage_since`
-  std::set<std::string> confirming;
+  std::set<std::string> updating;
+  std::string last_rejected; // a node name
   model::clock_witnesses clocks;
   instant usage_since;
   bool has_news = false; // for the hosts in `waiting`

@@ -8,9 +8,38 @@
 #include "actors/writes/submit.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "http/replies.hpp"
+#include "protocol/model/enrollment/join_token.hpp"
+
+#include <algorithm>
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind rejected_join_job{
+    .name = "rejected-joins",
+    .problem = "A host's join was rejected",
+    .advice = "Correct the host's join token or name. The server's log lists "
+              "all attempts. This ends 10 minutes after the last one.",
+    .grace = {},
+    .expiry = std::chrono::minutes(10)};
+
+constexpr job_kind waiting_join_job{
+    .name = "waiting-joins",
+    .problem = "A host keeps retrying its join",
+    .advice = "If another host has its name, stop or rename one of them.",
+    .grace = std::chrono::minutes(1),
+    .expiry = std::chrono::seconds(30),
+    .must_recur = true};
+
+// The first server stores the two generated tokens just after the trust, and
+// then confirms its keys.
+bool is_being_founded(const storage::enrollment_table& table) {
+  return table.tokens.size() < 2 &&
+         std::ranges::none_of(table.hosts.values(""), [](const auto& host) {
+           return host->role == model::host_role::server &&
+                  host->generation > 0;
+         });
+}
 
 class host_join : public std::enable_shared_from_this<host_join> {
 public:
@@ -168,7 +197,24 @@ private:
               if_stopped(next));
   }
 
+  void report_to_doctor(const error& failure) const {
+    auto& state = self_->state;
+    auto& jobs = state.shared->jobs;
+    const auto name = model::check_host_name(host_.node) ? host_.node : "?";
+    if (failure.code == errc::ok) {
+      jobs.succeed(waiting_join_job, name);
+      if (state.last_rejected == name)
+        jobs.succeed(rejected_join_job);
+    } else if (is_join_rejection(failure) || failure.code == disputed_expiry) {
+      state.last_rejected = name;
+      jobs.fail(rejected_join_job, name + ": " + failure.text);
+    } else if (!host_.join_token_id.empty()) {
+      jobs.fail(waiting_join_job, name + ": " + failure.text, name);
+    }
+  }
+
   void conclude(const error& failure) {
+    report_to_doctor(failure);
     const auto& state = self_->state;
     const bool has_joined = failure.code == errc::ok;
     state.metrics->count(has_joined ? "enrollment.joined"
@@ -208,6 +254,11 @@ void enroll_host(enrollment_server_ptr self, const host_call& call) {
   }
   auto token = token_of_join_secret(*state.shared->state.newest().shared(),
                                     call.request.join_secret);
+  if (!token && model::is_generated_secret(call.request.join_secret) &&
+      is_being_founded(*state.table)) {
+    reject_host(call, fail(errc::unavailable, "the cluster is being created"));
+    return;
+  }
   auto& limit = token && model::check_usable(*token, wall_now())
                     ? state.joins
                     : state.failed_joins;

@@ -97,6 +97,9 @@ int run_in_foreground(const http::cli::host_setup& setup,
   if (sets_up_server(setup))
     flags.insert(flags.begin(), "-server");
   auto config = enroll_in_foreground(setup, flags);
+  if (!config && config.failure().code == errc::timed_out &&
+      !setup.retry_command.empty())
+    config = replace_with_agent(setup.retry_command, {});
   if (!config)
     return report_setup(setup, config.failure());
   // A full disk must not prevent the start.
@@ -118,7 +121,7 @@ int run_in_foreground(const http::cli::host_setup& setup,
 
 int set_up_host(const http::cli::host_setup& setup,
                 const agent_runner& run_agent) {
-  if (!setup.token && setup.token.failure().code != errc::not_found)
+  if (setup.is_foreground && has_damaged_token(setup))
     return report_setup(setup, setup.token.failure());
   own_spare_blocks.end_keeping();
   // Secret files have private modes, but their owner must keep its access.

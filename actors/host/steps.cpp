@@ -92,6 +92,10 @@ bool sets_up_server(const http::cli::host_setup& setup) {
          (setup.token && setup.token->role == model::host_role::server);
 }
 
+bool has_damaged_token(const http::cli::host_setup& setup) {
+  return !setup.token && setup.token.failure().code != errc::not_found;
+}
+
 status check_setup_config(const http::cli::host_setup& setup,
                           const agent_config& config, host_data data) {
   if ((setup.is_init || setup.token) && config.server != sets_up_server(setup))

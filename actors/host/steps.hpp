@@ -14,6 +14,7 @@ result<agent_config> load_setup_config(std::vector<std::string> flags);
 result<std::string> choose_bind_flag(const http::cli::host_setup& setup);
 
 bool sets_up_server(const http::cli::host_setup& setup);
+bool has_damaged_token(const http::cli::host_setup& setup);
 
 /// Rejects settings that contradict the command.
 status check_setup_config(const http::cli::host_setup& setup,

@@ -4,6 +4,7 @@
 #include "actors/config/identity_files.hpp"
 #include "actors/config/identity_settings.hpp"
 #include "actors/config/local_api.hpp"
+#include "actors/host/failed_join.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit.hpp"
 #include "http/cli/systemd.hpp"
@@ -95,8 +96,10 @@ status plan_new_host(const http::cli::host_setup& setup, bool has_bind_flag,
 }
 
 /// Checks everything that can be checked while the agent still runs.
-result<unit_plan> plan_unit(const http::cli::host_setup& setup) {
-  auto unit = open_agent_unit();
+result<unit_plan> plan_unit(const http::cli::host_setup& setup,
+                            const result<agent_unit>& unit) {
+  if (has_damaged_token(setup))
+    return setup.token.failure();
   if (!unit)
     return unit.failure();
   auto previous = read_unit_settings(*unit);
@@ -155,6 +158,18 @@ result<int> enroll_unit(const http::cli::host_setup& setup,
   });
 }
 
+void restore_unit(const unit_plan& plan, bool was_active) {
+  auto undone = write_unit_settings(plan.unit, plan.previous);
+  static_cast<void>(control_agent_unit("reset-failed"));
+  if (undone && was_active)
+    undone = control_agent_unit("restart");
+  if (undone)
+    std::cerr << "The agent has its previous settings.\n";
+  else
+    std::cerr << "Failed to restore the previous agent: "
+              << undone.failure().text << '\n';
+}
+
 int reconfigure_unit(const http::cli::host_setup& setup,
                      const unit_plan& plan) {
   const bool was_active = control_agent_unit("is-active").has_value();
@@ -166,13 +181,14 @@ int reconfigure_unit(const http::cli::host_setup& setup,
   if (code == 0 || (plan.data != host_data::enrolled &&
                     load_host_identity(plan.config.data_dir)))
     return code;
-  auto undone = write_unit_settings(plan.unit, plan.previous);
-  static_cast<void>(control_agent_unit("reset-failed"));
-  if (undone && was_active)
-    undone = control_agent_unit("start");
-  if (!undone)
-    std::cerr << "Failed to restore the previous agent: "
-              << undone.failure().text << '\n';
+  const auto& join = plan.config.join;
+  const bool is_first =
+      plan.data == host_data::none || plan.data == host_data::unused;
+  if (is_first &&
+      (!setup.is_init || !join.retry_join.empty() || !join.start_join.empty()))
+    stop_until_enrolled(plan.unit, plan.previous);
+  else
+    restore_unit(plan, was_active);
   return code;
 }
 
@@ -192,8 +208,7 @@ int repeat_unit_setup(const http::cli::host_setup& setup,
   return *code == must_stop ? reconfigure_unit(setup, plan) : *code;
 }
 
-status wait_until_joined(const agent_config& config) {
-  constexpr span timeout = 1min;
+status wait_until_joined(const agent_config& config, span timeout) {
   if (config.server) {
     auto api = http::cli::wait_for_cluster(config.data_dir, timeout);
     return api ? status() : api.failure();
@@ -234,6 +249,11 @@ status prefer_inherited_bucket(const unit_plan& plan) {
   return write_unit_settings(plan.unit, settings);
 }
 
+bool reaches_leader(const agent_unit& unit) {
+  auto config = reload_config(unit.flags);
+  return config && wait_until_joined(*config, 1s);
+}
+
 status start_enrolled_unit(const http::cli::host_setup& setup,
                            const unit_plan& plan) {
   if (auto ok = prefer_inherited_bucket(plan); !ok)
@@ -247,7 +267,7 @@ status start_enrolled_unit(const http::cli::host_setup& setup,
   for (const auto* verb : {"enable", "start"})
     if (auto ok = control_agent_unit(verb); !ok)
       return ok;
-  if (auto ok = wait_until_joined(*config); !ok)
+  if (auto ok = wait_until_joined(*config, 1min); !ok)
     return ok;
   std::cout << config->node_name << " is "
             << (plan.data == host_data::enrolled ? "already" : "now") << " a "
@@ -267,11 +287,19 @@ int set_up_unit(const http::cli::host_setup& setup) {
       ::unsetenv((prefix + name).c_str());
   std::error_code ignored;
   std::filesystem::current_path("/", ignored);
-  auto plan = plan_unit(setup);
-  if (!plan)
-    return report_setup(setup, plan.failure());
+  const auto unit = open_agent_unit();
+  auto plan = plan_unit(setup, unit);
+  if (!plan) {
+    report_setup(setup, plan.failure());
+    if (unit && !setup.is_init)
+      stop_unused_server(*unit);
+    return 1;
+  }
   const bool is_unchanged =
       plan->data == host_data::enrolled && plan->settings == plan->previous;
+  const bool can_restore = plan->data == host_data::enrolled && !is_unchanged &&
+                           control_agent_unit("is-active");
+  const bool had_leader = can_restore && reaches_leader(plan->unit);
   const int code = is_unchanged ? repeat_unit_setup(setup, *plan)
                                 : reconfigure_unit(setup, *plan);
   if (code != 0)
@@ -280,6 +308,11 @@ int set_up_unit(const http::cli::host_setup& setup) {
   if (started)
     return 0;
   report_setup(setup, started);
+  // Without a leader before, the new settings may be a part of the repair.
+  if (had_leader || (can_restore && !control_agent_unit("is-active"))) {
+    restore_unit(*plan, true);
+    return 1;
+  }
   std::cerr << "The host is enrolled. See 'journalctl -u praetor' for the "
                "cause, and then repeat this command.\nIf the host was revoked, "
                "stop the agent and move "

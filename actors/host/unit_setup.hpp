@@ -6,7 +6,8 @@
 
 namespace praetor::actors {
 
-/// Returns the exit code. A failed enrollment leaves the host as it was.
+/// Returns the exit code. A failed first join leaves the agent stopped, and a
+/// failed repetition restores the agent that worked.
 int set_up_unit(const http::cli::host_setup& setup);
 
 } // namespace praetor::actors

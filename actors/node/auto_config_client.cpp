@@ -120,9 +120,10 @@ result<auto_config_response> retry_auto_config(const agent_config& config,
 
 } // namespace
 
-status with_early_carrier(
-    const agent_config& config, std::shared_ptr<const io::link_tls> tls,
-    const std::function<void(caf::actor_system&, io::carrier&)>& use) {
+status with_early_carrier(const agent_config& config,
+                          std::shared_ptr<const io::link_tls> tls,
+                          const carrier_user& use,
+                          const carrier_user& prepare) {
   // Never destroyed, because CAF's shutdown has known races.
   static auto* const runtime =
       std::make_unique<auto_config_runtime>(config).release();
@@ -130,6 +131,8 @@ status with_early_carrier(
                               make_uuid(), std::move(tls));
   if (!carrier)
     return carrier.failure();
+  if (prepare)
+    prepare(runtime->system, **carrier);
   (*carrier)->start();
   runtime->loop.start();
   use(runtime->system, **carrier);

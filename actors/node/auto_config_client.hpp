@@ -8,10 +8,14 @@
 
 namespace praetor::actors {
 
-/// Runs `use` with a carrier, before the node exists.
-status with_early_carrier(
-    const agent_config& config, std::shared_ptr<const io::link_tls> tls,
-    const std::function<void(caf::actor_system&, io::carrier&)>& use);
+using carrier_user = std::function<void(caf::actor_system&, io::carrier&)>;
+
+/// Runs `use` with a carrier, before the node exists. `prepare` can offer
+/// actors.
+status with_early_carrier(const agent_config& config,
+                          std::shared_ptr<const io::link_tls> tls,
+                          const carrier_user& use,
+                          const carrier_user& prepare = {});
 
 /// Requests the agent's certificate and settings, and saves them in the data
 /// directory. Retries until a server provides them or a signal ends the agent.

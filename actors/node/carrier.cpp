@@ -129,6 +129,10 @@ make_carrier(caf::actor_system& system, io::loop& on,
     chosen.for_strangers.push_back(certificate_signer_name);
   chosen.limits.accepted_of_one_max = config.limits.rpc_max_conns_per_client;
   chosen.limits.handshake_max = config.limits.rpc_handshake_timeout;
+  // Before a cluster exists, the servers have no certificates either, and
+  // waiting client agents must not keep them from each other.
+  if (config.tls.enrollment.enabled && !config.tls.enrollment.is_applied)
+    chosen.limits.strangers_max = chosen.limits.accepted_max;
   plan_handshakes(chosen, config.server);
   return as_carrier(io::link::make(system, on, std::move(chosen)));
 }

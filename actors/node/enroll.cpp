@@ -13,12 +13,14 @@
 #include "actors/gossip/auto_join.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
 #include "actors/node/auto_config_client.hpp"
+#include "actors/node/founding.hpp"
 #include "actors/node/identity.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "actors/runtime/caf/error_text.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "http/cloud/throttle.hpp"
 #include "http/pki/agent_certificates.hpp"
+#include "http/pki/generated_tokens.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "protocol/base/prng.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -68,6 +70,9 @@ status create_identity(
 
 identity_result found_cluster(agent_config config, span certificate_ttl,
                               model::host_request request) {
+  if (config.primary_datacenter != config.datacenter)
+    return bad_input("primary_datacenter: a secondary datacenter cannot use "
+                     "enrollment; configure it by hand");
   auto ca = http::make_agent_ca(wall_seconds());
   if (!ca)
     return ca.failure();
@@ -86,11 +91,6 @@ identity_result found_cluster(agent_config config, span certificate_ttl,
   return identity;
 }
 
-bool is_join_rejection(const error& failure) {
-  return failure.code == errc::denied || failure.code == errc::conflict ||
-         failure.code == errc::bad_input || failure.code == errc::not_found;
-}
-
 constexpr span join_call_timeout = std::chrono::seconds(30);
 
 struct join_attempts {
@@ -103,6 +103,8 @@ struct join_attempts {
   http::cloud::lookup_throttle throttle;
   span call_timeout = join_call_timeout;
   bool rejects_foreign = true;
+  founding_session* founding = nullptr;
+  std::map<std::string, std::string> logged; // the last error, by address
 
   // A failure of the connection is `errc::io`.
   identity_result call(const std::string& address) const {
@@ -120,6 +122,8 @@ struct join_attempts {
                    reply.failure =
                        fail(errc::io, request_error_text(*system, cause));
                  });
+    if (founding != nullptr)
+      founding->record(address, reply);
     if (reply.failure.code != errc::ok)
       return reply.failure;
     return model::decode_host_identity(reply.body);
@@ -137,15 +141,18 @@ struct join_attempts {
   identity_result try_each_server() {
     auto failure = fail(errc::io, "no server address was found");
     std::string foreign;
-    for (const auto& address :
-         join_addresses(discover_join_addresses(addresses, "LAN", throttle),
-                        default_port)) {
+    auto servers = join_addresses(
+        discover_join_addresses(addresses, "LAN", throttle), default_port);
+    if (founding != nullptr)
+      founding->begin_round(servers, request);
+    for (const auto& address : servers) {
       auto identity = call(address);
       if (identity || is_join_rejection(identity.failure()))
         return identity;
       const auto& cause = identity.failure();
-      log::warn("agent.enrollment: failed to join: addr={} error=\"{}\"",
-                address, cause.text);
+      if (std::exchange(logged[address], cause.text) != cause.text)
+        log::warn("agent.enrollment: failed to join: addr={} error=\"{}\"",
+                  address, cause.text);
       if (auto last = carrier->last_failure(address);
           last && last->cause == error_cause::foreign_ca)
         foreign = address;
@@ -167,7 +174,7 @@ struct join_attempts {
   }
 
   identity_result retry(span timeout) {
-    constexpr span delay_max = std::chrono::seconds(5);
+    const span delay_max = std::chrono::seconds(founding != nullptr ? 1 : 5);
     const auto start = std::chrono::steady_clock::now();
     prng jitter(random_seed());
     for (span delay = std::chrono::milliseconds(250);;
@@ -176,6 +183,12 @@ struct join_attempts {
       if (identity || is_join_rejection(identity.failure()) ||
           identity.failure().code == disputed_expiry)
         return identity;
+      if (founding != nullptr) {
+        auto elected = founding->end_round();
+        if (elected)
+          return identity; // the caller creates the cluster instead
+        identity = fail(errc::timed_out, elected.failure().text);
+      }
       if (timeout > span{} &&
           std::chrono::steady_clock::now() - start > timeout)
         return named("timed out", identity.failure());
@@ -189,8 +202,16 @@ struct join_attempts {
 identity_result
 call_token_servers(agent_config config, const model::join_token& token,
                    agent_events& events,
-                   const std::function<identity_result(join_attempts&)>& run) {
+                   const std::function<identity_result(join_attempts&)>& run,
+                   founding_session* founding = nullptr) {
   auto tls = std::make_shared<io::link_tls>(config.domain);
+  carrier_user listen;
+  if (founding != nullptr) {
+    if (auto ok = founding->configure(*tls); !ok)
+      return ok.failure();
+    listen = std::bind_front(&founding_session::listen, founding);
+    config.tls.enrollment.enabled = true;
+  }
   if (auto ok = tls->trust_only(token.ca_pin, config.tls.rpc); !ok)
     return ok.failure();
   if (auto saved = load_host_identity(config.data_dir))
@@ -201,14 +222,15 @@ call_token_servers(agent_config config, const model::join_token& token,
                     std::back_inserter(attempts.addresses));
   attempts.default_port = config.ports.server;
   attempts.events = &events;
-  config.server = false; // the carrier must not listen
+  attempts.founding = founding;
+  config.server = founding != nullptr; // whether the carrier listens
   identity_result identity(std::in_place);
-  auto ok = with_early_carrier(config, tls, [&](auto& system, auto& carrier) {
+  auto use = [&](auto& system, auto& carrier) {
     attempts.system = &system;
     attempts.carrier = &carrier;
     identity = run(attempts);
-  });
-  if (!ok)
+  };
+  if (auto ok = with_early_carrier(config, tls, use, listen); !ok)
     return ok.failure();
   return identity;
 }
@@ -232,13 +254,36 @@ identity_result request_identity(const agent_config& config,
     request.datacenter = config.datacenter;
   attempts.request = std::move(request);
   attempts.call_timeout = join_call_timeout;
-  attempts.rejects_foreign = true;
+  attempts.rejects_foreign = attempts.founding == nullptr;
   auto identity = attempts.retry(timeout);
   if (identity) {
     identity->key = csr->key;
     identity->token_addresses = token.addresses;
     identity->is_founding = false;
   }
+  return identity;
+}
+
+identity_result join_or_found(const agent_config& config,
+                              const model::join_token& token,
+                              agent_events& events, span timeout,
+                              const model::host_request& request) {
+  std::shared_ptr<founding_session> founding;
+  if (token.founding && !config.non_voting_server)
+    founding = std::make_shared<founding_session>(
+        config, token.secret, token.founding->servers, request.credential);
+  auto join = [&](join_attempts& attempts) {
+    return request_identity(config, token, attempts, timeout, request);
+  };
+  auto identity =
+      call_token_servers(config, token, events, join, founding.get());
+  if (!founding || !founding->has_won())
+    return identity;
+  identity =
+      found_cluster(config, model::host_certificate_ttl_default, request);
+  if (identity)
+    if (auto ok = http::bind_to_tokens(*identity, token); !ok)
+      return ok.failure();
   return identity;
 }
 
@@ -294,9 +339,8 @@ status repeat_enrollment(const agent_config& config,
 status init_cluster(const agent_config& config, span certificate_ttl) {
   if (auto ok = model::check_certificate_ttl(certificate_ttl); !ok)
     return ok;
-  if (config.primary_datacenter != config.datacenter)
-    return bad_input("primary_datacenter: a secondary datacenter cannot use "
-                     "enrollment; configure it by hand");
+  if (auto ok = check_no_server_runs(config); !ok)
+    return ok;
   return create_identity(config, [&](model::host_request request) {
     return found_cluster(config, certificate_ttl, std::move(request));
   });
@@ -314,9 +358,7 @@ status join_cluster(const agent_config& config, const model::join_token& token,
       !std::filesystem::exists(config.data_dir + "/raft", ignored))
     return bad_input("bootstrap would create a second cluster; remove it");
   return create_identity(config, [&](const model::host_request& request) {
-    return call_token_servers(config, token, events, [&](auto& attempts) {
-      return request_identity(config, token, attempts, timeout, request);
-    });
+    return join_or_found(config, token, events, timeout, request);
   });
 }
 

@@ -10,6 +10,7 @@
 #include "protocol/model/filter/filter.hpp"
 #include "protocol/model/list_page.hpp"
 #include "storage/state/catalog/catalog_summary.hpp"
+#include "storage/state/enrollment/scale_in.hpp"
 #include "storage/state/history/failure_onset.hpp"
 #include "storage/state/kv/key_search.hpp"
 #include "storage/state/peering/table.hpp"
@@ -61,7 +62,7 @@ struct summary_writer {
 
   bool write_failures() const {
     const storage::catalog_summary summary(catalog, who);
-    const auto subjects = summary.subjects();
+    const auto subjects = without_scaled_in_hosts(state, summary.subjects());
     write_failure_report(
         json, health::group_failures(subjects),
         [this](const model::health_subject& failing) {

@@ -63,6 +63,7 @@ constexpr std::string_view example_lines[] = {
     "cluster init",
     "cluster join -token-file=join.token",
     "cluster token create -role=client -ttl=1h -uses=10",
+    "cluster token generate -address=servers.example.com -ephemeral",
     "cluster token list",
     "cluster token revoke @join.token",
     "cluster status",

@@ -238,19 +238,22 @@ std::string did_you_mean(std::string_view prefix, std::string_view typed,
 
 std::string flag_set::help(const std::string& dashes) const {
   std::string out;
-  for (bool connection : {true, false}) {
+  auto section_of = [](const flag& declared) {
+    if (declared.is_connection)
+      return "HTTP API";
+    return declared.is_for_agent ? "Agent" : "Command";
+  };
+  for (const std::string section : {"HTTP API", "Command", "Agent"}) {
     std::string part;
     for (const auto& [name, what] : flags_) {
-      if (what.is_connection != connection)
+      if (section_of(what) != section)
         continue;
       part += "\n  " + dashes + name;
       part += what.placeholder.empty() ? "" : "=<" + what.placeholder + ">";
       part += '\n' + wrapped(what.help, 5, 72);
     }
     if (!part.empty())
-      out += std::string(connection ? "\nHTTP API Options\n"
-                                    : "\nCommand Options\n") +
-             part;
+      out.append("\n" + section).append(" Options\n").append(part);
   }
   return out;
 }

@@ -24,6 +24,7 @@ struct flag {
   bool is_connection = false; // shown under the options of the HTTP API
   /// Takes a value; the error is the reason alone.
   std::function<status(const std::string&)> set;
+  bool is_for_agent = false; // shown after the command's own options
 };
 
 class flag_set {

@@ -197,7 +197,8 @@ health::member_facts member_facts_from(const json::value& told) {
           !text_of(tags, gossip::sync_blocked_tag).empty(),
           expect ? *expect : 0,
           (host.find(':') == host.npos ? host : "[" + host + "]") + ":" +
-              text_of(tags, "port")};
+              text_of(tags, "port"),
+          !is_server && text_of(tags, "ephemeral") == "1"};
 }
 
 health::backup_facts backups_from(const json::value& told) {

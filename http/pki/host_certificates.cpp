@@ -119,10 +119,8 @@ result<subject_names> host_names(const model::cluster_trust& trust,
   return names;
 }
 
-} // namespace
-
-result<model::agent_ca> make_agent_ca(std::int64_t now) {
-  certificate_maker maker;
+result<model::agent_ca> self_sign_agent_ca(certificate_maker maker,
+                                           std::int64_t now) {
   maker.name("praetor Agent CA " + maker.number());
   maker.valid(host_certificate_start, now + agent_ca_seconds);
   maker.extend({{NID_subject_key_identifier, "hash"}}, maker.one());
@@ -130,6 +128,29 @@ result<model::agent_ca> make_agent_ca(std::int64_t now) {
   if (!issued)
     return issued.failure();
   return import_agent_ca(*issued, now);
+}
+
+} // namespace
+
+result<model::agent_ca> make_agent_ca(std::int64_t now) {
+  return self_sign_agent_ca({}, now);
+}
+
+result<model::agent_ca> derive_agent_ca(std::string_view secret,
+                                        std::int64_t now) {
+  auto scalar = hex_digest("praetor CA " + std::string(secret));
+  scalar.replace(0, 1, "7"); // keeps it below the order of the curve
+  // An ECPrivateKey of RFC 5915 on P-256. OpenSSL computes the public key.
+  const auto hex = "30310201010420" + scalar + "a00a06082a8648ce3d030107";
+  std::vector<unsigned char> der(hex.size() / 2);
+  const auto* start = der.data();
+  private_key_ptr key;
+  if (OPENSSL_hexstr2buf_ex(der.data(), der.size(), nullptr, hex.c_str(), 0) ==
+      1)
+    key.reset(d2i_PrivateKey(EVP_PKEY_EC, nullptr, &start, std::ssize(der)));
+  if (!key)
+    return fail(errc::io, "failed to derive a key from the join token");
+  return self_sign_agent_ca(certificate_maker(std::move(key)), now);
 }
 
 result<model::agent_ca> import_agent_ca(const issued_pair& pem,
@@ -188,6 +209,12 @@ status succeed_agent_cas(model::cluster_trust& backup,
     return {};
   auto lineage = running.lineage;
   lineage.resize(std::min(lineage.size(), ca_lineage_max / 2));
+  // Clusters from one generated token have the same root. If the backup's CA
+  // signed it, the token's holder could pose as a server to the backup's hosts.
+  if (auto root = parse_certificates(lineage.back());
+      lineage.size() > 1 && !root.empty() &&
+      is_in_lineage(backup, pin_of(*root[0])))
+    lineage.pop_back();
   auto link = endorse_agent_ca(lineage.back(), signer);
   auto earlier = server_chain(backup);
   if (!link || !earlier)

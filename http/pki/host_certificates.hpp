@@ -12,6 +12,9 @@ namespace praetor::http {
 inline constexpr std::size_t ca_lineage_max = 16;
 
 result<model::agent_ca> make_agent_ca(std::int64_t now);
+/// A CA whose key, and thus its pin, follows from the secret.
+result<model::agent_ca> derive_agent_ca(std::string_view secret,
+                                        std::int64_t now);
 /// Validates an operator's own CA.
 result<model::agent_ca> import_agent_ca(const issued_pair& pem,
                                         std::int64_t now);

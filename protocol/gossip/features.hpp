@@ -52,6 +52,8 @@ inline constexpr std::array features = {
             "PrioritizeByLocality and MinHealthyPercent in config entries"},
     feature{"floor-decay", "ft_fd", "floor_decay_since",
             "MinHealthyPercent forgets replaced and surplus instances"},
+    feature{"ephemeral-hosts", "ft_eh", "ephemeral_hosts_since",
+            "ephemeral join tokens, and reusing the names of lost hosts"},
     feature{"program-templates", "ft_pg", "program_templates_since",
             "the ACL templates builtin/application, builtin/discovery and "
             "builtin/registrar"},

@@ -59,7 +59,7 @@ std::string connection_advice(std::string_view error_text, host_setup setup) {
 
 const char* removal_command(host_setup setup, bool prunes) {
   if (setup == host_setup::enrolled)
-    return "praetor cluster revoke NODE";
+    return "praetor cluster revoke -keep-join-token NODE";
   return prunes ? "praetor force-leave -prune NODE"
                 : "praetor force-leave NODE";
 }

@@ -66,6 +66,7 @@ struct member_facts {
   bool is_sync_blocked = false; // by ACLs
   std::uint64_t bootstrap_expect = 0;
   std::string server_address = {};
+  bool is_ephemeral = false;
 };
 
 struct voter_facts {

@@ -47,11 +47,11 @@ void judge_quorum(const cluster_facts& facts, std::vector<finding>& out) {
 }
 
 void judge_members(const cluster_facts& facts, std::vector<finding>& out) {
-  std::vector<std::string> failed, without_acls;
+  std::vector<std::string> failed, departed, without_acls;
   std::size_t with_acls = 0;
   for (auto& member : facts.members) {
     if (member.has_failed)
-      failed.push_back(member.name);
+      (member.is_ephemeral ? departed : failed).push_back(member.name);
     else if (member.has_acls)
       ++with_acls;
     else
@@ -71,6 +71,14 @@ void judge_members(const cluster_facts& facts, std::vector<finding>& out) {
              : "Restart them. Removing servers does not restore quorum.",
          {},
          failed});
+  if (!departed.empty())
+    out.push_back(
+        {severity::note,
+         "ephemeral-hosts",
+         "Ephemeral hosts that do not respond: " + listed(departed) + ".",
+         "They will be forgotten. If they still run, check their network.",
+         {},
+         departed});
   if (with_acls > 0 && !without_acls.empty())
     out.push_back(
         {severity::error, "acl",

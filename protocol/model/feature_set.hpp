@@ -19,6 +19,7 @@ enum class feature_id : std::uint8_t {
   local_logins,
   discovery_rules,
   floor_decay,
+  ephemeral_hosts,
   program_templates,
   backup_policy,
 };

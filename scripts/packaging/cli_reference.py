@@ -98,19 +98,13 @@ def api_note(own: Options, common: Options) -> str:
                  f"{exceptions}.")
 
 
-def own_options(program: str, path: tuple[str, ...],
-                options: Options) -> Iterator[str]:
+def agent_note(program: str, help_text: str) -> str:
     """A command that runs an agent does not repeat the agent's flags."""
-    if "-foreground" in options:
-        agent = options_of(
-            sections(ask(program, "agent", "-h"))["Command Options"])
-        missing = [flag.partition("=")[0] for flag in agent
-                   if flag not in options]
-        yield prose("Accepts the [agent's flags](#agent) except "
-                    f"{markdown(', '.join(missing))}.")
-        options = {flag: text for flag, text in options.items()
-                   if flag not in agent}
-    yield option_table(options)
+    agent = options_of(sections(ask(program, "agent", "-h"))["Command Options"])
+    missing = [flag.partition("=")[0] for flag in agent
+               if f"\n  {flag}\n" not in help_text]
+    return prose("Accepts the [agent's flags](#agent) except "
+                 f"{markdown(', '.join(missing))}.")
 
 
 def describe(program: str, path: tuple[str, ...],
@@ -123,10 +117,12 @@ def describe(program: str, path: tuple[str, ...],
     for heading, section in sections(text).items():
         if heading == API_HEADING:
             yield api_note(options_of(section), common)
+        elif heading == "Agent Options":
+            yield agent_note(program, text)
         elif heading == "Subcommands:":
             yield command_table(path, text)
         elif FLAG.match(section[0][0]) and not is_preformatted(section[0]):
-            yield from own_options(program, path, options_of(section))
+            yield option_table(options_of(section))
         else:
             yield from [heading] if heading else []
             for lines in section:

@@ -3,7 +3,9 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/enrollment/absence_tracker.hpp"
 #include "actors/enrollment/rotation/survey.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "storage/state/enrollment/table.hpp"
@@ -23,6 +25,8 @@ struct rotation_driver_state : rotation_driver_deps {
   instant next_survey_at;
   std::int64_t ca_due_at = 0; // seconds since 1970
   model::rotated_keys due;    // for an automatic rotation
+  absence_tracker absences;
+  instant next_absence_review_at;
 };
 
 } // namespace praetor::actors
@@ -176,12 +180,39 @@ bool is_rotation_due(rotation_driver_state& state,
   return false;
 }
 
+void forget_absent_hosts(rotation_driver_ptr self) {
+  auto& state = self->state;
+  auto current = state.shared->state.newest().shared();
+  if (state.time->now() < state.next_absence_review_at ||
+      !current->enrollment ||
+      !state.shared->gossip.allows(model::feature_id::ephemeral_hosts))
+    return;
+  state.next_absence_review_at = state.time->now() + rotation_slow_tick;
+  auto report = [self](const model::outcome& outcome) {
+    if (outcome.failure.code != errc::ok)
+      self->state.shared->jobs.fail(leader_write_job,
+                                    "ephemeral hosts: " + outcome.failure.text,
+                                    "ephemeral-hosts");
+  };
+  for (const auto& change :
+       state.absences.review(*current, rotation_slow_tick, wall_now(),
+                             state.shared->enrollment.witnessed_time)) {
+    if (const auto* gone = std::get_if<model::host_forget>(&change))
+      log::info("agent.enrollment: forgetting an ephemeral host: node={}",
+                storage::find_host(*current, gone->id)->node);
+    submit(self, state.raft,
+           admit(to_command(change), command_origin::server, *state.shared),
+           report);
+  }
+}
+
 void follow_enrollment(rotation_driver_ptr self,
                        const storage::enrollment_table& table) {
   auto& state = self->state;
   state.links->set_revoked_hosts(
-      [revoked = table.revoked](std::string_view id) {
-        return revoked.find(id) != nullptr;
+      [revoked = table.revoked,
+       forgotten = table.forgotten](std::string_view id) {
+        return revoked.find(id) != nullptr || forgotten.find(id) != nullptr;
       });
   state.links->set_enrolled_hosts([hosts = table.hosts](std::string_view id) {
     return hosts.find(id) != nullptr;
@@ -195,8 +226,10 @@ void follow_enrollment(rotation_driver_ptr self,
   }
   if (!state.shared->raft.current_leadership()->is_leader) {
     state.generation = 0;
+    state.absences = {};
     return;
   }
+  forget_absent_hosts(self);
   if (state.is_busy)
     return;
   observe_generation(state, *table.trust, progress);

@@ -16,7 +16,7 @@ struct rotation_driver_deps {
 
 /// On every server, the driver passes revocations on to the transport. On the
 /// leader, it also executes the steps of
-/// protocol/model/enrollment/rotation.hpp.
+/// protocol/model/enrollment/rotation.hpp, and forgets ephemeral hosts.
 void spawn_rotation_driver(caf::actor_system& system, io::loop& loop,
                            rotation_driver_deps deps);
 

@@ -8,6 +8,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/records/operator/rotation.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/enrollment/table.hpp"
 
 namespace praetor::actors {
@@ -76,6 +77,12 @@ private:
     auto options = http::decode_revocation_options(action_.body);
     if (!options)
       return options.failure();
+    // A forgotten host could return, so it gets an ordinary revocation.
+    if (auto gone =
+            state.enrollment->forgotten_names.get(model::fold(action_.name))) {
+      commit(model::host_readmit{gone->id}, nullptr);
+      return {};
+    }
     auto host = storage::find_host_by_name(state, action_.name);
     if (!host)
       return fail(errc::not_found,
@@ -92,10 +99,24 @@ private:
       commit(model::join_token_revoke{token->id}, nullptr);
       return {};
     }
+    if (options->keep_join_token && must_release_name(state, *host)) {
+      commit(model::host_release_name{host->id}, nullptr);
+      return {};
+    }
     log_revocation(*host);
     update(trust, *next,
            http::render_revocation(*host, revoked_token_, action_.pretty));
     return {};
+  }
+
+  // The next instance of a group may get the name of a terminated one.
+  bool must_release_name(const storage::state& state,
+                         const model::host_record& host) const {
+    auto liveness = storage::member_check(state.catalog, host.node);
+    return !host.is_replaced && host.revoked_at == 0 &&
+           (!liveness || liveness->status != model::check_status::passing) &&
+           with_->readers->source().gossip.allows(
+               model::feature_id::ephemeral_hosts);
   }
 
   // Bypasses the trust, because every change of that wakes all hosts. The last

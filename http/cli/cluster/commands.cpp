@@ -5,7 +5,9 @@
 #include "http/cli/cluster/api.hpp"
 #include "http/cli/cluster/scrape_config.hpp"
 #include "http/cli/cluster/setup.hpp"
+#include "http/cli/cluster/token_generate.hpp"
 #include "http/cli/text.hpp"
+#include "http/client/local_admin.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "protocol/base/day_duration.hpp"
 #include "protocol/base/duration.hpp"
@@ -26,8 +28,11 @@ int join_token_create(call& c) {
   std::string description;
   std::uint64_t uses = 0;
   std::vector<std::string> addresses;
+  ephemeral_flags ephemeral;
+  ephemeral.declare(c.flags);
   c.flags.text("role", role,
-               "Role of the hosts that join: server or client. Required.");
+               "Role of the hosts that join: server or client. Required "
+               "without -ephemeral.");
   c.flags.text(
       "ttl", ttl,
       "Time until the token expires, such as 1h or 30d. Defaults to 24h.");
@@ -41,25 +46,32 @@ int join_token_create(call& c) {
     return *code;
   if (auto excess = c.excess(0); !excess.empty())
     return c.misuse(excess);
+  auto forget_after = ephemeral.forget_after();
+  if (!forget_after)
+    return c.misuse(forget_after.failure().text);
+  if (role.empty() && *forget_after != span{})
+    role = "client";
   if (role != "server" && role != "client")
     return c.misuse("Specify -role=server or -role=client");
   if (auto duration = parse_duration_with_days(ttl))
     ttl = format_duration(*duration);
-  // Scripts run this right after they start `cluster init -foreground`. The
-  // request below reports any failure.
-  if (c.how.data_dir)
-    static_cast<void>(wait_for_cluster(*c.how.data_dir, server_start_wait));
   constexpr const char* context = "Failed to create a join token";
   const auto* api = c.connect(context);
   if (api == nullptr)
     return 1;
-  auto token =
-      call_cluster(*api, "POST", "/tokens",
-                   {{"Role", role},
-                    {"TTL", ttl},
-                    {"Uses", uses},
-                    {"Description", description},
-                    {"Addresses", boost::json::value_from(addresses)}});
+  // Scripts run this right after they start `cluster init -foreground`. The
+  // request below reports any failure.
+  if (!api->how().admin_token.empty())
+    static_cast<void>(wait_for_cluster(
+        c.how.data_dir.value_or(client::packaged_data_dir), server_start_wait));
+  boost::json::object body{{"Role", role},
+                           {"TTL", ttl},
+                           {"Uses", uses},
+                           {"Description", description},
+                           {"Addresses", boost::json::value_from(addresses)}};
+  if (*forget_after != span{})
+    body["ForgetAfter"] = format_duration(*forget_after);
+  auto token = call_cluster(*api, "POST", "/tokens", body);
   if (!token)
     return c.refuse(context, token);
   c.report(*token);
@@ -211,7 +223,8 @@ constexpr auto cluster_table = std::to_array<command>({
      "Enrolls this host in the role of the join token, and starts its agent. "
      "TOKEN can be @FILE, or - for standard input, and defaults to "
      "PRAETOR_JOIN_TOKEN.\nIt accepts the agent's flags, is safe to repeat, "
-     "and overwrites no data. An enrolled host needs no token.",
+     "and overwrites no data. An enrolled host needs no token. With tokens "
+     "from cluster token generate, the servers create the cluster.",
      connection::none, cluster_join},
     {"cluster scrape-config", "Print a Prometheus configuration", "[options]",
      "Prints a scrape configuration with all enrolled hosts, the CA and a "
@@ -229,6 +242,13 @@ constexpr auto cluster_table = std::to_array<command>({
     {"cluster token create", "Create a join token", "[options]",
      "Prints a new token for cluster join. It cannot be displayed again.",
      connection::agent, join_token_create},
+    {"cluster token generate", "Create join tokens before the cluster exists",
+     "[options]",
+     "Writes server.token and client.token, or prints them with -format=json. "
+     "It contacts no agent.\nAll hosts then run cluster join, in any order. "
+     "The servers create the cluster once all of them respond and none has "
+     "data. Until then, hosts wait.",
+     connection::none, join_token_generate},
     {"cluster token list", "List the join tokens", "[options]",
      "Lists the join tokens without their secrets.", connection::agent,
      join_token_list},

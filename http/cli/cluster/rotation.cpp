@@ -267,7 +267,8 @@ int cluster_revoke(call& c) {
   c.flags.boolean(
       "keep-join-token", keep_token,
       "Do not revoke the join token that the host used. With it, the "
-      "host can join under another name.");
+      "host can join under another name. If it is down, its own name is free "
+      "too.");
   bool absent = false;
   bool yes = false;
   c.flags.boolean("absent", absent,

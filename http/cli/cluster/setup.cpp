@@ -5,12 +5,19 @@
 #include "http/cli/text.hpp"
 #include "http/client/local_admin.hpp"
 
+#include <algorithm>
+#include <array>
 #include <thread>
 
 namespace praetor::http::cli {
 namespace {
 
 constexpr span unit_join_timeout = std::chrono::minutes(2);
+
+/// The agent's flags that the help shows among the command's own.
+constexpr auto setup_flags_of_agent = std::to_array<std::string_view>(
+    {"bind", "datacenter", "enable-grpc", "enable-https", "enable-metrics",
+     "node", "open-discovery", "snapshot-path"});
 
 void declare_setup_flags(call& c, host_setup& setup) {
   c.flags.boolean("foreground", setup.is_foreground,
@@ -25,6 +32,7 @@ void declare_setup_flags(call& c, host_setup& setup) {
       setup.agent_flags.push_back(start + text);
       return status();
     };
+    declared.is_for_agent = std::ranges::count(setup_flags_of_agent, name) == 0;
     if (name == "dev")
       c.flags.reject(name, "a development agent has no data directory");
     else if (name == "encrypt")
@@ -89,7 +97,8 @@ int cluster_join(call& c) {
                "PRAETOR_JOIN_TOKEN_FILE.");
   c.flags.duration("timeout", timeout,
                    "How long to retry while no server answers; 0 means "
-                   "forever. Defaults to 2m, or to 0 with -foreground.");
+                   "forever. Defaults to 2m, or to 0 with -foreground or a "
+                   "token from cluster token generate.");
   std::string source;
   if (auto code = parse_around_argument(c, source))
     return *code;
@@ -97,12 +106,13 @@ int cluster_join(call& c) {
     return c.misuse("Specify either a token or -token-file");
   if (timeout < span{})
     return c.misuse("-timeout must not be negative");
-  if (timeout != span::max())
-    setup.timeout = timeout;
-  else if (!setup.is_foreground)
-    setup.timeout = unit_join_timeout;
   setup.token =
       find_join_token(token_file.empty() ? source : "@" + token_file, c.to.in);
+  if (timeout != span::max())
+    setup.timeout = timeout;
+  else if (!setup.is_foreground &&
+           !(setup.token && model::is_generated_secret(setup.token->secret)))
+    setup.timeout = unit_join_timeout;
   return run_host_setup(c, setup);
 }
 

@@ -17,6 +17,8 @@ struct host_setup {
   result<model::join_token> token = fail(errc::not_found, "no join token");
   /// Runs with the agent's flags after a join in the foreground.
   std::vector<std::string> restart_command{"agent"};
+  /// If set, it replaces this process when an election has timed out.
+  std::vector<std::string> retry_command;
   /// If set, a thread calls it periodically while the agent runs.
   std::function<status()> publish_tokens;
 };

@@ -7,6 +7,7 @@
 #include "http/cli/kubernetes/rules.hpp"
 #include "http/cli/text.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <thread>
@@ -18,32 +19,15 @@ namespace {
 constexpr span pod_poll_interval = std::chrono::milliseconds(500);
 /// The container then restarts, and reads the newest join token.
 constexpr span pod_join_timeout = std::chrono::minutes(2);
+/// The pod then reads the Secret again. It does not exit, because Kubernetes
+/// would delay its restart, and all pods must run at the same time.
+constexpr span pod_election_timeout = std::chrono::seconds(20);
 
 bool is_volume_empty(const std::string& data_dir) {
   auto lacks = [&](const char* entry) {
     return ::access((data_dir + entry).c_str(), F_OK) != 0 && errno == ENOENT;
   };
   return lacks("/cluster/identity") && lacks("/raft");
-}
-
-status choose_init_or_join(const server_pod& pod, host_setup& setup) {
-  auto secret = pod.read_secret();
-  if (!secret)
-    return secret.failure();
-  if (auto token = secret->find(server_token_key); token != secret->end()) {
-    setup.token = model::parse_join_token(token->second);
-    return {};
-  }
-  auto key = empty_volume_prefix + std::to_string(pod.ordinal);
-  if (!secret->contains(key))
-    if (auto ok = pod.patch_secret({{key, "true"}}); !ok)
-      return ok;
-  auto volumes = pod.count_volumes();
-  if (!volumes)
-    return volumes.failure();
-  auto ok = check_may_found(pod, *volumes, *secret);
-  setup.is_init = ok.has_value();
-  return ok;
 }
 
 int kubernetes_server(call& c) {
@@ -74,14 +58,20 @@ int kubernetes_server(call& c) {
                            "-service=" + publisher.service, "--"};
   // An enrolled server starts even if the Kubernetes API is down.
   for (std::string reason; is_volume_empty(publisher.data_dir);) {
-    auto ok = choose_init_or_join(*pod, setup);
-    if (ok)
+    setup.token = find_pod_token(*pod, publisher.service);
+    if (setup.token)
       break;
     if (stop_requested())
       return 1;
-    if (std::exchange(reason, ok.failure().text) != ok.failure().text)
+    const auto& cause = setup.token.failure().text;
+    if (std::exchange(reason, cause) != cause)
       c.warn("the volume is empty: " + reason);
     std::this_thread::sleep_for(2 * pod_poll_interval);
+  }
+  if (setup.token && setup.token->founding) {
+    setup.timeout = pod_election_timeout;
+    setup.retry_command = setup.restart_command;
+    std::ranges::copy(c.arguments(), std::back_inserter(setup.retry_command));
   }
   publisher.pod = *pod;
   setup.publish_tokens = [publisher]() mutable { return publisher.refresh(); };
@@ -175,7 +165,7 @@ constexpr auto kubernetes_table = std::to_array<command>({
      "[options] [-- AGENT_FLAGS]",
      "Runs the server of the pod that POD_NAME and POD_NAMESPACE name. With an "
      "empty volume, it joins with the token that the leader publishes in a "
-     "Secret. The first pod creates a cluster if all volumes are empty.",
+     "Secret. The pods create a cluster if all volumes are empty.",
      connection::none, kubernetes_server},
 });
 

@@ -112,9 +112,7 @@ status publish_pod_tokens(token_publisher& publisher, const client::client& api,
     publisher.created["revision"] = revision;
   }
   auto changes = publisher.created;
-  for (const auto& [key, value] : *secret)
-    if (key.starts_with(empty_volume_prefix))
-      changes[key] = "";
+  changes[founding_token_key] = "";
   return pod.patch_secret(changes);
 }
 

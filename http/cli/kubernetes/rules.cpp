@@ -1,22 +1,42 @@
 #include "http/cli/kubernetes/rules.hpp"
 
 #include "http/json/members.hpp"
+#include "http/pki/generated_tokens.hpp"
 
 #include <cstdlib>
 
 namespace praetor::http::cli {
 
-status check_may_found(const server_pod& pod, std::uint64_t volumes,
-                       const secret_data& secret) {
-  const std::string waiting = "waiting for a join token from the leader";
-  if (pod.ordinal != 0 || volumes == 0 || secret.contains(server_token_key))
-    return fail(errc::unavailable, waiting);
-  for (std::uint64_t other = 1; other < volumes; ++other)
-    if (!secret.contains(empty_volume_prefix + std::to_string(other)))
-      return fail(errc::unavailable, waiting + ", or for " +
-                                         pod.name_of(other) +
-                                         " to start with an empty volume");
-  return {};
+result<model::join_token> find_pod_token(const server_pod& pod,
+                                         const std::string& service) {
+  auto secret = pod.read_secret();
+  if (!secret)
+    return secret.failure();
+  if (secret->contains(server_token_key))
+    return model::parse_join_token(secret->at(server_token_key));
+  auto volumes = pod.count_volumes();
+  if (!volumes)
+    return volumes.failure();
+  const model::founding_plan plan{.servers = *volumes,
+                                  .ttl = std::chrono::hours(1)};
+  auto token = model::parse_join_token((*secret)[founding_token_key]);
+  if (*volumes == 0 || (!token && pod.ordinal != 0))
+    return fail(errc::unavailable,
+                "waiting for a join token from the leader or " +
+                    pod.name_of(0));
+  if (!token) {
+    token = generate_server_token(plan, {});
+    auto ok = token ? pod.patch_secret(
+                          {{founding_token_key, format_join_token(*token)}})
+                    : token.failure();
+    if (!ok)
+      return ok.failure();
+  }
+  // The number of replicas may have changed since the token was stored.
+  token->founding = plan;
+  for (std::uint64_t ordinal = 0; ordinal < *volumes; ++ordinal)
+    token->addresses.push_back(pod.name_of(ordinal) + "." + service);
+  return token;
 }
 
 status check_caught_up(const boost::json::value& health,

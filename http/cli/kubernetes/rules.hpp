@@ -1,21 +1,22 @@
 #pragma once
 
-// When a server pod may create a cluster, is ready, and may stop. `health` is
+// How a server pod joins, and when it is ready and may stop. `health` is
 // the response of /v1/operator/autopilot/health, which the leader writes.
 
 #include "http/cli/kubernetes/pod.hpp"
+#include "protocol/model/enrollment/join_token.hpp"
 
 namespace praetor::http::cli {
 
 inline constexpr const char* server_token_key = "server-join-token";
-/// Followed by an ordinal: that pod has reported an empty volume.
-inline constexpr const char* empty_volume_prefix = "empty-volume-";
+/// A generated server token, until the leader has published the other one.
+inline constexpr const char* founding_token_key = "founding-token";
 
-/// A missing join token does not prove that there is no cluster, since the
-/// Secret may have been replaced. Every pod must also report an empty volume.
-/// The error says what the pod waits for.
-status check_may_found(const server_pod& pod, std::uint64_t volumes,
-                       const secret_data& secret);
+/// The token with which a pod with an empty volume joins. If the leader has
+/// published none, the first pod generates one. That creates no second cluster,
+/// because it names every pod that has a volume.
+result<model::join_token> find_pod_token(const server_pod& pod,
+                                         const std::string& service);
 
 /// `self` is the response of /v1/agent/self, requested after `health`.
 status check_caught_up(const boost::json::value& health,

@@ -28,7 +28,7 @@ void fields(auto& a, is_a<cluster_trust> auto& x) {
 
 void fields(auto& a, is_a<join_token_record> auto& x) {
   auto& [id, secret_hash, role, description, created_at, expires_at, uses_max,
-         uses, is_revoked] = x;
+         uses, is_revoked, trailing_forget_after] = x;
   a.text(id);
   a.text(secret_hash);
   a.small(role, host_role::server);
@@ -42,7 +42,8 @@ void fields(auto& a, is_a<join_token_record> auto& x) {
 
 void fields(auto& a, is_a<host_record> auto& x) {
   auto& [id, node, datacenter, role, join_token_id, agent, dns, admin,
-         generation, enrolled_at, revoked_at, is_replaced] = x;
+         generation, enrolled_at, revoked_at, is_replaced,
+         trailing_forget_after, trailing_forgotten_at] = x;
   a.text(id);
   a.text(node);
   a.text(datacenter);
@@ -56,6 +57,21 @@ void fields(auto& a, is_a<host_record> auto& x) {
   a.wide(enrolled_at);
   a.wide(revoked_at);
   a.flag(is_replaced);
+}
+
+/// Ends a stored token or host. It is omitted unless the record is ephemeral,
+/// so that earlier releases can read all others.
+template <class Archive, class Record>
+void ephemeral_fields(Archive& a, Record& x) {
+  if constexpr (is_a<Archive, reader>) {
+    if (a.in.at_end())
+      return;
+  } else if (x.forget_after == span{}) {
+    return;
+  }
+  a.time(x.forget_after);
+  if constexpr (is_a<Record, host_record>)
+    a.wide(x.forgotten_at);
 }
 
 } // namespace praetor::model::archive

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::uint64_t host_format_version = 1;
 
-// Messages of release 0.4.0 end before the fields that were added later.
+// Messages of earlier releases end before the fields that were added later.
 bool has_later_host_fields(const archive::writer&) {
   return true;
 }
@@ -18,7 +18,7 @@ bool has_later_host_fields(const archive::reader& reader) {
 void host_fields(auto& a, archive::is_a<host_request> auto& x) {
   auto& [credential, generation, wait, signing_request, dns_names, addresses,
          join_secret, role, node, datacenter, node_id, agent_token, clock,
-         cluster_id] = x;
+         cluster_id, is_candidate] = x;
   a.number(generation);
   a.time(wait);
   a.small(role, host_role::server);
@@ -31,11 +31,14 @@ void host_fields(auto& a, archive::is_a<host_request> auto& x) {
     return;
   a.wide(clock);
   a.text(cluster_id);
+  if (has_later_host_fields(a))
+    a.flag(is_candidate);
 }
 
 void host_fields(auto& a, archive::is_a<host_identity> auto& x) {
   auto& [host, trust, settings, servers, gossip_addresses, revoked_servers,
-         certificate, restored_cas, key, token_addresses, is_founding] = x;
+         certificate, restored_cas, key, token_addresses, is_founding,
+         first_tokens] = x;
   archive::fields(a, host);
   archive::fields(a, trust);
   for (auto* text : {&settings, &certificate, &key})
@@ -46,6 +49,13 @@ void host_fields(auto& a, archive::is_a<host_identity> auto& x) {
   a.flag(is_founding);
   if (has_later_host_fields(a))
     a.list(restored_cas, archive::as_text);
+  if (!has_later_host_fields(a))
+    return;
+  a.time(host.forget_after);
+  a.list(first_tokens, [](auto& items, auto& token) {
+    archive::fields(items, token);
+    items.time(token.forget_after);
+  });
 }
 
 std::string encode_host_message(const auto& message) {

@@ -32,6 +32,8 @@ struct host_request {
   wall_ns clock = 0;
   /// If set, the servers of any other cluster respond with `errc::conflict`.
   std::string cluster_id;
+  /// Asks a server without a cluster for its vote; see founding.hpp.
+  bool is_candidate = false;
   bool operator==(const host_request&) const = default;
 };
 
@@ -53,6 +55,8 @@ struct host_identity {
   std::vector<std::string> token_addresses;
   /// True from `cluster init` until the trust is in the replicated state.
   bool is_founding = false;
+  /// The generated join tokens, which the founder stores after the trust.
+  std::vector<join_token_record> first_tokens;
   bool operator==(const host_identity&) const = default;
 };
 

@@ -155,6 +155,7 @@ status identity_refresh::accept(const refresh_attempt& attempt,
   needs_certificate_ |= outdates_certificate(own, trust, is_server());
   own = std::move(trust);
   identity_.is_founding = false;
+  identity_.first_tokens.clear();
   if (!is_outdated && !response->servers.empty()) {
     identity_.servers = response->servers;
     identity_.gossip_addresses = response->gossip_addresses;

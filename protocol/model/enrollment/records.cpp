@@ -20,6 +20,7 @@ void enrollment_fields(auto& a, Change& change) {
     archive::fields(a, change.trust);
   } else if constexpr (is_a<Change, join_token_create>) {
     archive::fields(a, change.token);
+    archive::ephemeral_fields(a, change.token);
   } else if constexpr (is_a<Change, host_enroll>) {
     archive::fields(a, change.host);
     a.text(change.replaces);
@@ -27,7 +28,7 @@ void enrollment_fields(auto& a, Change& change) {
     a.text(change.id);
     if constexpr (is_a<Change, host_confirm>)
       a.number(change.generation);
-    if constexpr (is_a<Change, host_revoke>)
+    if constexpr (is_a<Change, host_revoke> || is_a<Change, host_forget>)
       a.wide(change.now);
   }
 }
@@ -47,9 +48,10 @@ enrollment_command to_command(const enrollment_change& change) {
 
 result<enrollment_change> decode_enrollment_change(std::string_view bytes) {
   const std::array<enrollment_change, std::variant_size_v<enrollment_change>>
-      kinds = {trust_create(),      trust_update(), join_token_create(),
-               join_token_revoke(), host_enroll(),  host_confirm(),
-               host_revoke()};
+      kinds = {trust_create(),      trust_update(),     join_token_create(),
+               join_token_revoke(), host_enroll(),      host_confirm(),
+               host_revoke(),       host_forget(),      host_readmit(),
+               host_purge(),        host_release_name()};
   archive::reader reader{byte_reader(bytes)};
   auto kind = reader.in.varint();
   auto change = kinds.at(kind % kinds.size());
@@ -77,6 +79,13 @@ status check_certificate_ttl(span ttl) {
   return bad_input("the certificate TTL must be between " +
                    format_duration(host_certificate_ttl_min) + " and " +
                    format_duration(host_certificate_ttl_max));
+}
+
+status check_forget_after(span absence) {
+  // Gossip removes any failed member after 72 hours.
+  if (absence >= std::chrono::seconds(1) && absence <= std::chrono::hours(72))
+    return {};
+  return bad_input("must be between 1s and 72h");
 }
 
 status check_trust(const cluster_trust& trust) {

@@ -20,6 +20,10 @@ inline constexpr span host_certificate_ttl_default = std::chrono::hours(72);
 inline constexpr span host_certificate_ttl_min = std::chrono::seconds(3);
 inline constexpr span host_certificate_ttl_max = std::chrono::hours(365 * 24);
 
+inline constexpr span join_token_ttl_max = std::chrono::hours(10 * 365 * 24);
+/// Outlasts a reboot.
+inline constexpr span forget_after_default = std::chrono::minutes(10);
+
 inline constexpr std::size_t agent_cas_max = 16;
 inline constexpr std::size_t cluster_gossip_keys_max = 16;
 
@@ -62,6 +66,8 @@ struct join_token_record {
   std::uint64_t uses_max = 0; // 0: unlimited
   std::uint64_t uses = 0;
   bool is_revoked = false;
+  /// If set, its hosts are ephemeral: forgotten after this time of absence.
+  span forget_after{};
   bool operator==(const join_token_record&) const = default;
 };
 
@@ -77,7 +83,7 @@ struct host_record {
   std::string node;
   std::string datacenter;
   host_role role = host_role::client;
-  std::string join_token_id; // empty for the first server
+  std::string join_token_id; // empty after `cluster init`
   host_token agent_token;
   host_token dns_token;
   host_token admin_token; // servers only
@@ -85,8 +91,10 @@ struct host_record {
   std::uint64_t generation = 0;
   wall_ns enrolled_at = 0;
   wall_ns revoked_at = 0; // 0: not revoked
-  /// Revoked because another host took its name while it was down.
+  /// Its revocation leaves the name free, as when another host took that.
   bool is_replaced = false;
+  span forget_after{};      // from its join token
+  wall_ns forgotten_at = 0; // 0: not forgotten
   bool operator==(const host_record&) const = default;
 };
 
@@ -121,10 +129,32 @@ struct host_revoke {
   wall_ns now = 0;
 };
 
+// The following changes need `feature_id::ephemeral_hosts`. They change nothing
+// if the host is not in the expected state.
+
+/// Deletes an ephemeral host's ACL tokens, and frees its name.
+struct host_forget {
+  std::string id;
+  wall_ns now = 0;
+};
+/// Undoes `host_forget`, for a host that was only cut off.
+struct host_readmit {
+  std::string id;
+};
+/// Deletes the record of a forgotten host, which then cannot return.
+struct host_purge {
+  std::string id;
+};
+/// Lets existing join tokens take the host's name after its revocation.
+struct host_release_name {
+  std::string id;
+};
+
 /// The positions are stored: only append.
 using enrollment_change =
     std::variant<trust_create, trust_update, join_token_create,
-                 join_token_revoke, host_enroll, host_confirm, host_revoke>;
+                 join_token_revoke, host_enroll, host_confirm, host_revoke,
+                 host_forget, host_readmit, host_purge, host_release_name>;
 
 enrollment_command to_command(const enrollment_change& change);
 result<enrollment_change> decode_enrollment_change(std::string_view bytes);
@@ -135,6 +165,7 @@ std::vector<std::string> restored_ca_pins(const cluster_trust& trust);
 bool trusts_ca(const cluster_trust& trust, const std::string& pin);
 
 status check_certificate_ttl(span ttl);
+status check_forget_after(span absence);
 status check_host_name(std::string_view node);
 status check_trust(const cluster_trust& trust);
 /// The error says whether the token is revoked, expired or used up.

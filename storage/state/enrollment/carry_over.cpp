@@ -35,28 +35,36 @@ model::cluster_trust merge_trust(model::cluster_trust backup,
   return backup;
 }
 
+void merge_backup_host(enrollment_table& table, model::host_record host) {
+  if (table.hosts.get(host.id) || table.revoked.get(host.id) ||
+      table.forgotten.get(host.id))
+    return;
+  const auto name = model::fold(host.node);
+  for (const auto& holder :
+       {table.names.get(name), table.forgotten_names.get(name)})
+    if (holder && holder->revoked_at == 0) {
+      host.revoked_at = std::max(holder->enrolled_at, wall_ns{1});
+      host.is_replaced = true;
+    }
+  table.put(host);
+}
+
 void merge_backup(enrollment_table& table, const enrollment_table& backup) {
   if (backup.trust->cluster_id != table.trust->cluster_id) {
     table.trust = std::make_shared<const model::cluster_trust>(
         merge_trust(*backup.trust, *table.trust));
+    // New servers store their generated client token again, as a valid one.
     for (const auto& token : backup.tokens.values(""))
-      if (!table.tokens.get(token->id))
+      if (!table.tokens.get(token->id) ||
+          (token->is_revoked && token->role == model::host_role::client))
         table.put(*token);
   }
   for (const auto& host : backup.revoked.values(""))
     if (!table.revoked.get(host->id))
       table.put(*host);
-  for (const auto& saved : backup.hosts.values("")) {
-    if (table.hosts.get(saved->id) || table.revoked.get(saved->id))
-      continue;
-    auto host = *saved;
-    if (auto holder = table.names.get(model::fold(host.node));
-        holder && holder->revoked_at == 0) {
-      host.revoked_at = std::max(holder->enrolled_at, wall_ns{1});
-      host.is_replaced = true;
-    }
-    table.put(host);
-  }
+  for (const auto* hosts : {&backup.hosts, &backup.forgotten})
+    for (const auto& saved : hosts->values(""))
+      merge_backup_host(table, *saved);
 }
 
 } // namespace
@@ -67,8 +75,9 @@ void carry_over_enrollment(const state& running, state& restored) {
   auto table = *running.enrollment;
   if (restored.enrollment)
     merge_backup(table, *restored.enrollment);
-  for (const auto& host : table.revoked.values(""))
-    delete_host_tokens(restored.acl, restored.restored, *host);
+  for (const auto* gone : {&table.revoked, &table.forgotten})
+    for (const auto& host : gone->values(""))
+      delete_host_tokens(restored.acl, restored.restored, *host);
   // One conflicting record must not fail the restore. `doctor` reports the
   // agent whose token is missing.
   for (const auto& host : table.hosts.values(""))

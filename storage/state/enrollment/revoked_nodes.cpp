@@ -41,6 +41,8 @@ bool is_node_revoked(const state& backup, const state& running,
   // An external node can have the name of a host that was revoked earlier.
   if ((!saved || saved->revoked_at != 0) && !member_check(backup.catalog, name))
     return false;
+  if (saved && find_forgotten_host(running, saved->id))
+    return true;
   auto holder = find_host_by_name(running, name);
   auto host = saved ? find_host(running, saved->id) : holder;
   const bool is_name_in_use = holder && holder->revoked_at == 0;

@@ -6,12 +6,21 @@
 namespace praetor::storage {
 namespace {
 
-enum class enrollment_part : std::uint8_t { trust, token, host, revoked_host };
+enum class enrollment_part : std::uint8_t {
+  trust,
+  token,
+  host,
+  revoked_host,
+  forgotten_host
+};
 
-std::string encode_enrollment_part(enrollment_part part, const auto& record) {
+template <class Record>
+std::string encode_enrollment_part(enrollment_part part, const Record& record) {
   return model::archive::written([&](model::archive::writer& writer) {
-    writer.small(part, enrollment_part::revoked_host);
+    writer.small(part, enrollment_part::forgotten_host);
     model::archive::fields(writer, record);
+    if constexpr (!std::is_same_v<Record, model::cluster_trust>)
+      model::archive::ephemeral_fields(writer, record);
   });
 }
 
@@ -26,13 +35,15 @@ bool restore_enrollment_part(enrollment_table& table, enrollment_part part,
   if (part == enrollment_part::token) {
     model::join_token_record token;
     model::archive::fields(reader, token);
+    model::archive::ephemeral_fields(reader, token);
     table.put(token);
     return true;
   }
   model::host_record host;
   model::archive::fields(reader, host);
+  model::archive::ephemeral_fields(reader, host);
   if (!check_host_record(host) || table.hosts.get(host.id) ||
-      table.revoked.get(host.id))
+      table.revoked.get(host.id) || table.forgotten.get(host.id))
     return false;
   table.put(host);
   return true;
@@ -64,12 +75,13 @@ void each_enrollment_record_from(
   visit_part(enrollment_part::token, table->tokens);
   visit_part(enrollment_part::host, table->hosts);
   visit_part(enrollment_part::revoked_host, table->revoked);
+  visit_part(enrollment_part::forgotten_host, table->forgotten);
 }
 
 status restore_enrollment_record(state& into, std::string_view bytes) {
   model::archive::reader reader{byte_reader(bytes)};
   auto part = enrollment_part::trust;
-  reader.small(part, enrollment_part::revoked_host);
+  reader.small(part, enrollment_part::forgotten_host);
   auto table = into.enrollment ? *into.enrollment : enrollment_table();
   if ((part == enrollment_part::trust) != !into.enrollment ||
       !restore_enrollment_part(table, part, reader) || reader.failed() ||

@@ -62,11 +62,15 @@ struct enrollment_changer {
     auto token = *found;
     token.is_revoked = true;
     table.put(token);
+    // The operator cannot see these hosts, so they must not outlive the token.
+    for (const auto& host : table.forgotten.values(""))
+      if (host->join_token_id == token.id)
+        revoke(*host, host->forgotten_at, true);
     return {};
   }
 
   status operator()(const model::host_enroll& change) {
-    const auto& host = change.host;
+    auto host = change.host;
     if (find_host(*before, host.id))
       return {};
     if (auto ok = check_enrollment(*before, host); !ok)
@@ -77,7 +81,11 @@ struct enrollment_changer {
                   "another host has just joined as \"" + host.node + "\"");
     if (holder && holder->revoked_at == 0)
       revoke(*holder, host.enrolled_at, true);
+    if (auto gone = table.forgotten_names.get(model::fold(host.node));
+        gone && gone->id != host.id)
+      revoke(*gone, host.enrolled_at, true);
     auto token = *table.tokens.get(host.join_token_id);
+    host.forget_after = token.forget_after;
     ++token.uses;
     table.put(token);
     return add_host(host);
@@ -105,6 +113,43 @@ struct enrollment_changer {
       revoke(*host, change.now,
              host->role == model::host_role::client &&
                  std::ranges::count(by_name, host->id) == 0);
+    return {};
+  }
+
+  status operator()(const model::host_forget& change) {
+    auto found = table.hosts.get(change.id);
+    auto revoking = model::rotation_of(*table.trust).revoking;
+    if (!found || found->forget_after == span{} ||
+        std::ranges::count(revoking, change.id) > 0)
+      return {};
+    auto host = *found;
+    host.forgotten_at = std::max(change.now, wall_ns{1});
+    table.put(host);
+    delete_host_tokens(acl, at, host);
+    return {};
+  }
+
+  status operator()(const model::host_readmit& change) {
+    auto found = table.forgotten.get(change.id);
+    if (!found)
+      return {};
+    auto host = *found;
+    host.forgotten_at = 0;
+    table.put(host);
+    return create_host_tokens(acl, at, host);
+  }
+
+  status operator()(const model::host_purge& change) {
+    table.erase_forgotten(change.id);
+    return {};
+  }
+
+  status operator()(const model::host_release_name& change) {
+    if (auto found = table.hosts.get(change.id)) {
+      auto host = *found;
+      host.is_replaced = true;
+      table.put(host);
+    }
     return {};
   }
 
@@ -147,7 +192,7 @@ struct enrollment_changer {
 
   void revoke(model::host_record host, wall_ns now, bool is_replaced) {
     host.revoked_at = std::max(now, wall_ns{1});
-    host.is_replaced = is_replaced;
+    host.is_replaced |= is_replaced;
     table.put(host);
     delete_host_tokens(acl, at, host);
   }
@@ -159,6 +204,13 @@ void enrollment_table::put(const model::join_token_record& token) {
   tokens.put(token.id, std::make_shared<const model::join_token_record>(token));
 }
 
+void enrollment_table::erase_forgotten(const std::string& id) {
+  if (auto host = forgotten.get(id)) {
+    forgotten_names.erase(model::fold(host->node));
+    forgotten.erase(id);
+  }
+}
+
 // `names` must depend only on the records, because snapshots do not contain it.
 void enrollment_table::put(const model::host_record& host) {
   auto record = std::make_shared<const model::host_record>(host);
@@ -166,6 +218,16 @@ void enrollment_table::put(const model::host_record& host) {
   auto rank = [](const model::host_record& x) {
     return std::tuple(x.revoked_at, x.id);
   };
+  erase_forgotten(host.id);
+  if (host.revoked_at == 0 && host.forgotten_at != 0) {
+    hosts.erase(host.id);
+    names.erase(name);
+    if (auto last = last_revoked.get(name))
+      names.put(name, last);
+    forgotten.put(host.id, record);
+    forgotten_names.put(name, record);
+    return;
+  }
   if (host.revoked_at == 0) {
     hosts.put(host.id, record);
     names.put(name, record);
@@ -200,6 +262,29 @@ host_ptr find_host_by_name(const state& from, std::string_view node) {
 
 join_token_ptr find_join_token(const state& from, std::string_view id) {
   return from.enrollment ? from.enrollment->tokens.get(id) : nullptr;
+}
+
+host_ptr find_forgotten_host(const state& from, std::string_view id) {
+  return from.enrollment ? from.enrollment->forgotten.get(id) : nullptr;
+}
+
+bool is_ephemeral_node(const state& from, std::string_view node) {
+  if (!from.enrollment)
+    return false;
+  auto host = find_host_by_name(from, node);
+  return (host && host->forget_after != span{}) ||
+         from.enrollment->forgotten_names.get(model::fold(node));
+}
+
+bool has_ephemeral_records(const state& from) {
+  auto has_any = [](const auto& records) {
+    return std::ranges::any_of(records.values(""), [](const auto& record) {
+      return record->forget_after != span{};
+    });
+  };
+  const auto& table = from.enrollment;
+  return table && (has_any(table->tokens) || has_any(table->hosts) ||
+                   has_any(table->revoked) || has_any(table->forgotten));
 }
 
 status check_host_record(const model::host_record& host) {

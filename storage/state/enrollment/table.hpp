@@ -22,10 +22,15 @@ struct enrollment_table {
   radix_tree<host_ptr> names;
   radix_tree<host_ptr> revoked_servers; // a part of `revoked`
   radix_tree<host_ptr> last_revoked;    // by name
+  /// Ephemeral hosts that are gone but may return. They are in no other index,
+  /// and no enrolled host has their names.
+  radix_tree<host_ptr> forgotten; // by ID
+  radix_tree<host_ptr> forgotten_names;
 
   /// Adds or replaces the record in all indexes.
   void put(const model::host_record& host);
   void put(const model::join_token_record& token);
+  void erase_forgotten(const std::string& id);
 };
 
 // These return null if there is no such record. A host may be revoked.
@@ -33,6 +38,11 @@ const model::cluster_trust* trust_of(const state& from);
 host_ptr find_host(const state& from, std::string_view id);
 host_ptr find_host_by_name(const state& from, std::string_view node);
 join_token_ptr find_join_token(const state& from, std::string_view id);
+host_ptr find_forgotten_host(const state& from, std::string_view id);
+
+/// Whether the node's latest host is ephemeral. It may be forgotten.
+bool is_ephemeral_node(const state& from, std::string_view node);
+bool has_ephemeral_records(const state& from);
 
 status check_host_record(const model::host_record& host);
 /// Whether the host's join token is usable, and may take the host's name.

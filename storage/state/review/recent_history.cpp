@@ -145,7 +145,11 @@ void note_losses(const state& current, const std::vector<change>& changes,
     if (service.is_settled || ++service.balance <= service.unreplaced)
       continue;
     service.unreplaced = service.balance;
-    service.has_failed |= has_failed;
+    // The loss of an ephemeral host is a scale-in, unless no instance remains.
+    service.has_failed |=
+        has_failed && (!removed_nodes.contains(instance.node) ||
+                       !is_ephemeral_node(current, instance.node) ||
+                       current.catalog.instances(instance.name).empty());
     if (service.node.empty())
       service.node = instance.node;
   }
@@ -243,7 +247,7 @@ void review_hosts(const state& current, const review_context& context,
   std::set<std::string> absent;
   for (const auto& host : current.enrollment->hosts.values("")) {
     if (host->datacenter != context.datacenter ||
-        current.catalog.node(host->node) ||
+        host->forget_after != span{} || current.catalog.node(host->node) ||
         !context.may_read(model::resource::node, host->node))
       continue;
     const auto removal = losses.nodes.find(host->node);
@@ -257,7 +261,7 @@ void review_hosts(const state& current, const review_context& context,
                  .check = "enrolled-hosts",
                  .what = what + ", and still have valid credentials",
                  .advice = "Start them. If one is permanently gone, run: "
-                           "praetor cluster revoke NODE",
+                           "praetor cluster revoke -keep-join-token NODE",
                  .hosts = {hosts.begin(), hosts.end()}},
                 hosts, out);
   };
@@ -277,6 +281,7 @@ void review_history(const state& current, const review_context& context,
     review_services(current, context, losses, have_failed, out);
   review_checks(current, context, losses, out);
   review_hosts(current, context, losses, out);
+  review_join_tokens(current, context, out);
 }
 
 } // namespace praetor::storage

@@ -36,6 +36,8 @@ using review_findings = std::vector<health::finding>;
 /// Elections, lost services, flapping checks and absent hosts.
 void review_history(const state& current, const review_context& context,
                     review_findings& out);
+void review_join_tokens(const state& current, const review_context& context,
+                        review_findings& out);
 /// Unusable addresses, and upstreams that do not exist.
 void review_registrations(const state& current, const review_context& context,
                           review_findings& out);

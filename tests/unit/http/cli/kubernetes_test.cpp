@@ -8,7 +8,13 @@ namespace {
 namespace cli = praetor::http::cli;
 
 cli::server_pod pod(std::uint64_t ordinal) {
-  return {.stateful_set = "s", .ordinal = ordinal, .name_space = {}, .io = {}};
+  cli::server_pod server{
+      .stateful_set = "s", .ordinal = ordinal, .name_space = {}, .io = {}};
+  server.io.variable = [](auto&) { return ""; };
+  server.io.read_file = [](auto&) {
+    return std::string(R"({"clusters": [{"cluster": {"server": "mock"}}]})");
+  };
+  return server;
 }
 
 /// One letter for each server: a healthy voter, a failed one, or a non-voter.
@@ -27,15 +33,29 @@ boost::json::value health(std::string_view states) {
 
 } // namespace
 
-TEST_CASE("only the first pod founds a cluster, if all volumes are empty") {
-  cli::secret_data secret{{"empty-volume-1", "true"}};
-  CHECK(!check_may_found(pod(0), 3, secret));
-  secret["empty-volume-2"] = "true";
-  CHECK(check_may_found(pod(0), 3, secret).has_value());
-  CHECK(!check_may_found(pod(1), 3, secret));
-  CHECK(!check_may_found(pod(0), 0, secret));
-  secret[cli::server_token_key] = "token";
-  CHECK(!check_may_found(pod(0), 3, secret));
+TEST_CASE("the first pod generates a token that names every volume's pod") {
+  std::string secret = "{}";
+  auto token_of = [&](std::uint64_t ordinal) {
+    auto server = pod(ordinal);
+    server.io.send = [&](auto& request) {
+      if (request.method == "PATCH")
+        secret = request.body;
+      praetor::http::client::response response;
+      response.status = 200;
+      response.body = request.url.ends_with("-tokens") ? secret : R"({
+        "spec": {"replicas": 1}, "items": [{"metadata": {"name": "data-s-2"}}]
+      })";
+      return response;
+    };
+    return cli::find_pod_token(server, "svc");
+  };
+  CHECK(!token_of(1));
+  auto first = *token_of(0);
+  CHECK(first.addresses ==
+        std::vector<std::string>{"s-0.svc", "s-1.svc", "s-2.svc"});
+  CHECK(format_join_token(first).starts_with("praetor1_server-3-"));
+  CHECK(*token_of(0) == first);
+  CHECK(*token_of(1) == first);
 }
 
 TEST_CASE("a pod is ready as a healthy voter that has applied its log") {
@@ -76,10 +96,6 @@ TEST_CASE("surplus pods leave one by one, before any other pod stops") {
 TEST_CASE("a busy API server differs from an uninstalled release") {
   for (const int code : {401, 403, 404, 429, 503}) {
     auto server = pod(0);
-    server.io.variable = [](auto&) { return ""; };
-    server.io.read_file = [](auto&) {
-      return std::string(R"({"clusters": [{"cluster": {"server": "mock"}}]})");
-    };
     server.io.send = [&](auto&) {
       praetor::http::client::response response;
       response.status = code;

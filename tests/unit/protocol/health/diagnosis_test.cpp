@@ -71,7 +71,8 @@ TEST_CASE("a dead server is one finding, and a starting one only a note") {
   facts.agents[1].silence = "connection refused";
   facts.members[1].has_failed = true;
   REQUIRE(diagnose(facts).size() == 1);
-  CHECK(diagnose(facts)[0].advice.ends_with("praetor cluster revoke NODE"));
+  CHECK(diagnose(facts)[0].advice.ends_with(
+      "praetor cluster revoke -keep-join-token NODE"));
 }
 
 TEST_CASE("a leader's bad link explains its unhealthy followers") {
