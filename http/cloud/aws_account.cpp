@@ -1,7 +1,7 @@
 #include "http/cloud/aws_account.hpp"
 
+#include "http/cloud/aws_profile.hpp"
 #include "http/cloud/documents.hpp"
-#include "http/json/text_file.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
@@ -59,29 +59,6 @@ result<std::string> find_aws_region(const join_arguments& args,
   for (int skipped = 0; skipped < 3; ++skipped)
     take_until(fields, ':');
   return std::string(take_until(fields, ':'));
-}
-
-aws_credentials shared_file_credentials(const external_io& io) {
-  auto file =
-      io.read_file(first_nonempty({io.variable("AWS_SHARED_CREDENTIALS_FILE"),
-                                   io.variable("HOME") + "/.aws/credentials"}));
-  if (file)
-    file = decode_text(*file);
-  if (!file)
-    return {};
-  auto profile = first_nonempty({io.variable("AWS_PROFILE"), "default"});
-  std::map<std::string_view, std::string> keys;
-  std::string_view section;
-  for (std::string_view text = *file; !text.empty();) {
-    auto line = trimmed(take_until(text, '\n'));
-    auto key = trimmed(take_until(line, '='));
-    if (key.starts_with('['))
-      section = trimmed(key, "[] ");
-    else if (section == profile)
-      keys[key] = trimmed(line);
-  }
-  return {keys["aws_access_key_id"], keys["aws_secret_access_key"],
-          keys["aws_session_token"]};
 }
 
 result<aws_credentials>
@@ -142,14 +119,26 @@ result<aws_credentials> find_aws_credentials(const join_arguments& args,
   if (auto key_id = io.variable("AWS_ACCESS_KEY_ID"); !key_id.empty())
     return aws_credentials{key_id, io.variable("AWS_SECRET_ACCESS_KEY"),
                            io.variable("AWS_SESSION_TOKEN")};
-  if (auto file = io.variable("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty())
-    return web_identity_credentials(io, region, file);
-  if (auto shared = shared_file_credentials(io); !shared.key_id.empty())
-    return shared;
+  if (auto file = io.variable("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty()) {
+    auto assumed = web_identity_credentials(io, region, file);
+    return assumed ? assumed
+                   : named("AWS_WEB_IDENTITY_TOKEN_FILE", assumed.failure());
+  }
+  std::string tried =
+      "AWS_ACCESS_KEY_ID and AWS_WEB_IDENTITY_TOKEN_FILE are not set; ";
+  for (auto& [path, settings, problem] : read_aws_profiles(io)) {
+    if (problem.empty())
+      return aws_credentials{settings["aws_access_key_id"],
+                             settings["aws_secret_access_key"],
+                             first_nonempty({settings["aws_session_token"],
+                                             settings["aws_security_token"]})};
+    tried.append(path).append(": ").append(problem).append("; ");
+  }
   auto call = role_request(io);
   auto role = call ? io.fetch_json(*call) : call.failure();
   if (!role)
-    return role.failure();
+    return named(tried + "the role of the container or instance",
+                 role.failure());
   return aws_credentials{text_at_path(*role, "AccessKeyId"),
                          text_at_path(*role, "SecretAccessKey"),
                          text_at_path(*role, "Token")};
@@ -169,6 +158,29 @@ result<aws_account> find_aws_account(const join_arguments& args,
   if (!credentials)
     return named("failed to find credentials", credentials.failure());
   return aws_account{*std::move(region), *std::move(credentials)};
+}
+
+std::string default_aws_region(const external_io& io, bool has_endpoint) {
+  auto region = first_nonempty(
+      {io.variable("AWS_REGION"), io.variable("AWS_DEFAULT_REGION")});
+  bool has_static_key = !io.variable("AWS_ACCESS_KEY_ID").empty();
+  for (auto& profile : read_aws_profiles(io)) {
+    if (!has_endpoint) // another service may not know AWS's regions
+      region = first_nonempty({region, profile.settings["region"]});
+    has_static_key |= profile.problem.empty();
+  }
+  if (!region.empty() ||
+      (has_endpoint && has_static_key &&
+       io.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT").empty()))
+    return region;
+  auto impatient = io; // outside AWS, nothing may answer
+  impatient.send = [&](external_request request) {
+    if (has_static_key)
+      request.timeout = std::chrono::seconds(1);
+    return io.send(request);
+  };
+  auto detected = find_aws_region({}, impatient);
+  return detected && consists_of(*detected, "-") ? *detected : "";
 }
 
 std::string aws_endpoint(const std::string& service, const std::string& region,

@@ -20,6 +20,10 @@ struct aws_account {
 result<aws_account> find_aws_account(const join_arguments& args,
                                      const external_io& io);
 
+/// The region of the environment, the profile or the instance; empty if none
+/// has one. A custom endpoint with a static key is taken to be outside AWS.
+std::string default_aws_region(const external_io& io, bool has_endpoint);
+
 /// The URL of a service such as "ec2", which the environment can override.
 std::string aws_endpoint(const std::string& service, const std::string& region,
                          const external_io& io);

@@ -70,17 +70,14 @@ s3_bucket::s3_bucket(s3_location location, external_io io,
                      std::function<void(span)> pause)
     : location_(std::move(location)), io_(std::move(io)),
       pause_(std::move(pause)) {
-  // S3 names the bucket's region in response to a wrong one.
-  location_.region =
-      first_nonempty({location_.region, io_.variable("AWS_REGION"),
-                      io_.variable("AWS_DEFAULT_REGION"), "us-east-1"});
   location_.endpoint =
       first_nonempty({location_.endpoint, io_.variable("AWS_ENDPOINT_URL_S3"),
                       io_.variable("AWS_ENDPOINT_URL")});
 }
 
 result<std::string> s3_bucket::url_of(const operation& call) const {
-  const auto& [bucket, prefix, endpoint, region, is_path_style] = location_;
+  const auto& [bucket, prefix, endpoint, region, is_path_style, sse, kms_key] =
+      location_;
   auto base = client::split_url(
       first_nonempty({endpoint, "https://s3." + region + ".amazonaws.com" +
                                     (region.starts_with("cn-") ? ".cn" : "")}));
@@ -107,6 +104,12 @@ result<std::string> s3_bucket::url_of(const operation& call) const {
 result<external_request> s3_bucket::prepare(const operation& call) {
   const auto now = io_.unix_seconds();
   if (!account_ || std::abs(now - account_time_) > s3_credential_seconds) {
+    if (location_.region.empty() || is_region_guessed_) {
+      auto region = default_aws_region(io_, !location_.endpoint.empty());
+      is_region_guessed_ = region.empty();
+      // S3 names the bucket's region in response to a wrong one.
+      location_.region = first_nonempty({region, "us-east-1"});
+    }
     join_arguments arguments;
     arguments.values["region"] = location_.region;
     auto found = find_aws_account(arguments, io_);
@@ -130,12 +133,29 @@ result<external_request> s3_bucket::prepare(const operation& call) {
     request.timeout = s3_transfer_timeout;
   if (!call.range.empty())
     request.headers["range"] = call.range;
+  if (!call.sse.empty())
+    request.headers["x-amz-server-side-encryption"] = call.sse;
+  if (call.creates_object && !location_.sse_kms_key_id.empty())
+    request.headers["x-amz-server-side-encryption-aws-kms-key-id"] =
+        location_.sse_kms_key_id;
   if (request.method == "PUT")
     add_content_md5(request);
   request.headers["x-amz-content-sha256"] = sha256(call.body);
   if (auto ok = sign_aws_request(request, *account_, "s3", now); !ok)
     return ok.failure();
   return request;
+}
+
+// A policy that demands server-side encryption does not say which. But missing
+// access to the bucket's own KMS key must not select a weaker one.
+bool s3_bucket::try_encryption(operation& call,
+                               const client::response& response) const {
+  if (!call.creates_object || !location_.sse.empty() || call.sse == "aws:kms" ||
+      xml_text(response.body, "/Error/Code") != "AccessDenied" ||
+      response.body.find("kms:") != std::string::npos)
+    return false;
+  call.sse = call.sse.empty() ? "AES256" : "aws:kms";
+  return true;
 }
 
 // Returns false if another attempt would fail in the same way.
@@ -169,26 +189,40 @@ error s3_bucket::describe(const operation& call,
     cause = code + ": this host's clock shows " +
             format_time(io_.unix_seconds()) + ", and the bucket's " +
             response.headers["date"];
-  return fail(response.status == 404 ? errc::not_found : errc::io,
+  cause = cause.substr(0, quoted_bytes_max);
+  if (code == "AccessDenied" && call.creates_object &&
+      location_.sse_kms_key_id.empty())
+    cause += " (if the bucket demands server-side encryption with a certain "
+             "key, add sse_kms_key_id to the URL)";
+  // Services differ in their status for a locked object.
+  const bool is_refused = std::string_view(call.method) == "DELETE" &&
+                          response.status / 100 == 4 && response.status != 429;
+  const auto kind = is_refused ? errc::denied : errc::io;
+  return fail(response.status == 404 ? errc::not_found : kind,
               printable(call.method + (" s3://" + location_.bucket) + "/" +
                         location_.prefix + call.name + ": status " +
-                        std::to_string(response.status) + ": " +
-                        cause.substr(0, quoted_bytes_max)));
+                        std::to_string(response.status) + ": " + cause));
 }
 
-result<client::response> s3_bucket::send(const operation& call) {
+result<client::response> s3_bucket::send(operation call) {
+  if (call.creates_object)
+    call.sse = location_.sse;
   span delay = std::chrono::milliseconds(250);
   for (int attempt = 1;; ++attempt, delay *= 3) {
     auto request = prepare(call);
     if (!request)
       return request.failure();
     auto response = io_.send(*request);
+    is_region_guessed_ &= !response;
     if (response && response->status == 416 && !call.range.empty())
       return client::response{206, {}, {}}; // the range begins after the end
     if (response && response->status / 100 == 2 &&
         (call.expected.empty() ||
          !xml_texts(response->body, call.expected).empty()))
       return response;
+    if (response && attempt < s3_attempts_max &&
+        try_encryption(call, *response))
+      continue;
     const bool may_retry = response ? prepare_retry(*response)
                                     : response.failure().code == errc::io;
     if (!may_retry || attempt == s3_attempts_max)
@@ -266,13 +300,17 @@ status s3_bucket::write(const std::string& name, const chunk_source& next) {
   if (!first)
     return first.failure();
   if (first->size() < s3_part_bytes) {
-    auto sent = send({"PUT", name, {}, *std::move(first)});
+    auto sent = send({.method = "PUT",
+                      .name = name,
+                      .body = *std::move(first),
+                      .creates_object = true});
     return sent ? status() : sent.failure();
   }
   auto begun = send({.method = "POST",
                      .name = name,
                      .query = {{"uploads", ""}},
-                     .expected = "/InitiateMultipartUploadResult/UploadId"});
+                     .expected = "/InitiateMultipartUploadResult/UploadId",
+                     .creates_object = true});
   if (!begun)
     return begun.failure();
   auto upload = xml_unescaped(xml_text(begun->body, "/UploadId"));

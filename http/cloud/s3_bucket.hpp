@@ -39,11 +39,14 @@ private:
     /// An element that a complete response has. S3 can send status 200 before
     /// it fails.
     std::string_view expected = {};
+    bool creates_object = false;
+    std::string sse = {};
   };
 
   result<std::string> url_of(const operation& call) const;
   result<external_request> prepare(const operation& call);
-  result<client::response> send(const operation& call);
+  result<client::response> send(operation call);
+  bool try_encryption(operation& call, const client::response& response) const;
   bool prepare_retry(client::response& response);
   error describe(const operation& call, client::response& response) const;
   status upload_parts(const std::string& name, const std::string& upload,
@@ -54,6 +57,7 @@ private:
   std::function<void(span)> pause_;
   std::optional<aws_account> account_;
   std::int64_t account_time_ = 0;
+  bool is_region_guessed_ = false;
 };
 
 } // namespace praetor::http::cloud

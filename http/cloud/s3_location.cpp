@@ -23,9 +23,18 @@ status set_s3_parameter(s3_location& location, std::string_view name,
     if (value != "true" && value != "false")
       return bad_input("path_style must be true or false");
     location.is_path_style = value == "true";
+  } else if (name == "sse") {
+    if (value != "AES256" && value != "aws:kms" && value != "aws:kms:dsse")
+      return bad_input("sse must be AES256, aws:kms or aws:kms:dsse");
+    location.sse = value;
+  } else if (name == "sse_kms_key_id") {
+    if (value.empty() || !consists_of(value, "-_:/."))
+      return bad_input("sse_kms_key_id must be a key's ID, alias or ARN");
+    location.sse_kms_key_id = value;
   } else {
-    return bad_input("unknown parameter \"" + std::string(name) +
-                     "\": expected endpoint, region or path_style");
+    return bad_input(
+        "unknown parameter \"" + std::string(name) +
+        "\": expected endpoint, region, path_style, sse or sse_kms_key_id");
   }
   return {};
 }
@@ -57,6 +66,11 @@ result<s3_location> parse_s3_url(std::string_view url) {
     auto name = take_until(value, '=');
     if (auto ok = set_s3_parameter(location, name, value); !ok)
       return ok.failure();
+  }
+  if (!location.sse_kms_key_id.empty()) {
+    if (location.sse == "AES256")
+      return bad_input("sse_kms_key_id cannot be combined with sse=AES256");
+    location.sse = first_nonempty({location.sse, "aws:kms"});
   }
   return location;
 }

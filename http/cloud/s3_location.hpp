@@ -1,6 +1,7 @@
 #pragma once
 
-// s3://BUCKET[/PREFIX][?endpoint=URL&region=NAME&path_style=BOOLEAN]
+// s3://BUCKET[/PREFIX][?endpoint=URL&region=NAME&path_style=BOOLEAN
+//                      &sse=ALGORITHM&sse_kms_key_id=KEY]
 
 #include "protocol/base/result.hpp"
 
@@ -15,6 +16,8 @@ struct s3_location {
   std::string endpoint;
   std::string region;
   std::optional<bool> is_path_style;
+  std::string sse; // the algorithm of server-side encryption
+  std::string sse_kms_key_id;
 };
 
 inline bool is_s3_url(std::string_view text) {

@@ -44,7 +44,8 @@ std::string marker_file_name(wall_ns time, const std::string& writer,
 
 status remove_backups(const std::vector<std::string>& names,
                       const std::function<status(const std::string&)>& remove) {
-  int failures_left = 16; // each may be a timeout
+  int failures_left = 16;   // each may be a timeout
+  int refusals_left = 2000; // these are prompt, as for a locked object
   status outcome;
   std::string kept;
   for (const auto& name : names) {
@@ -56,7 +57,8 @@ status remove_backups(const std::vector<std::string>& names,
     kept = name;
     if (outcome)
       outcome = removed;
-    if (--failures_left == 0)
+    if (--(removed.failure().code == errc::denied ? refusals_left
+                                                  : failures_left) == 0)
       break;
   }
   return outcome;

@@ -9,6 +9,7 @@
 #include "http/records/migration/join_obstacles.hpp"
 #include "http/records/migration/operator_records.hpp"
 #include "protocol/base/backup_retention.hpp"
+#include "protocol/model/backup_policy.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -37,6 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   for (auto check : {http::check_join_security, http::check_join_keys,
                      http::check_join_networks})
     (void)check({.gossip_keys = {setting}}, rest);
+  (void)praetor::model::decode_backup_policy(rest);
   namespace cloud = http::cloud;
   (void)cloud::parse_s3_url("s3://" + setting);
   io.variable = [](auto& name) {

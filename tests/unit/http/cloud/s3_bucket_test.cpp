@@ -1,5 +1,7 @@
 #include "http/cloud/s3_bucket.hpp"
 
+#include "protocol/base/backup_retention.hpp"
+
 #include <doctest/doctest.h>
 
 #include <deque>
@@ -9,17 +11,20 @@ namespace praetor::http::cloud::s3_bucket_test {
 // Replaces all I/O, so nothing is sent.
 struct scripted_s3 {
   s3_bucket open(const char* url = "s3://bucket/a b") {
-    external_io io{
-        [this](const external_request& request) {
-          requests.push_back(request);
-          REQUIRE(!responses.empty());
-          auto response = responses.front();
-          responses.pop_front();
-          return response;
-        },
-        [](const std::string&) { return fail(errc::not_found, "no file"); },
-        [this](const std::string& name) { return variables[name]; },
-        [] { return 0; }};
+    external_io io{[this](const external_request& request) {
+                     requests.push_back(request);
+                     REQUIRE(!responses.empty());
+                     auto response = responses.front();
+                     responses.pop_front();
+                     return response;
+                   },
+                   [this](const std::string& path) -> result<std::string> {
+                     if (!contents.contains(path))
+                       return fail(errc::not_found, "no file");
+                     return contents[path];
+                   },
+                   [this](const std::string& name) { return variables[name]; },
+                   [] { return 0; }};
     return {*parse_s3_url(url), io, [](span) {}};
   }
   void respond(long status, const std::string& body = "") {
@@ -45,6 +50,7 @@ struct scripted_s3 {
   std::map<std::string, std::string> variables{
       {"AWS_ACCESS_KEY_ID", "id"}, {"AWS_EC2_METADATA_DISABLED", "true"}};
   std::map<std::string, std::string> headers{{"etag", "\"e\""}};
+  std::map<std::string, std::string> contents; // of files
   std::deque<result<client::response>> responses;
   std::vector<external_request> requests;
 };
@@ -107,9 +113,9 @@ TEST_CASE_FIXTURE(scripted_s3, "only transient S3 errors are retried") {
   respond(200);
   CHECK(upload(0));
   CHECK(requests.back().headers["content-md5"] == "1B2M2Y8AsgTpgAmY7PhCfg==");
-  reject(403, "AccessDenied");
+  reject(403, "InvalidAccessKeyId");
   CHECK(upload(1).failure().text ==
-        "PUT s3://bucket/a b/f: status 403: AccessDenied: ");
+        "PUT s3://bucket/a b/f: status 403: InvalidAccessKeyId: ");
   for (int i = 0; i < s3_attempts_max; ++i)
     reject(500, "InternalError");
   CHECK(!upload(1));
@@ -150,6 +156,79 @@ TEST_CASE_FIXTURE(scripted_s3, "a range may be ignored or beyond the end") {
   CHECK(*open().read("f", 2, 3) == "cde");
   reject(416, "InvalidRange");
   CHECK(open().read("f", 6, 3)->empty());
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "the region defaults to that of the instance") {
+  variables["AWS_EC2_METADATA_DISABLED"] = "false";
+  variables["AWS_EC2_METADATA_SERVICE_ENDPOINT"] = "http://127.0.0.1:1";
+  respond(200, "token");
+  respond(200, R"({"region": "eu-west-1"})");
+  respond(200);
+  CHECK(upload(1));
+  CHECK(requests.back().url.starts_with("https://bucket.s3.eu-west-1."));
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "a denied upload tries server-side encryption") {
+  const std::string header = "x-amz-server-side-encryption";
+  for (int i = 0; i < 3; ++i)
+    reject(403, "AccessDenied");
+  CHECK(upload(1).failure().text.ends_with("add sse_kms_key_id to the URL)"));
+  CHECK(requests[1].headers[header] == "AES256");
+  CHECK(requests[2].headers[header] == "aws:kms");
+  respond(
+      403,
+      "<Error><Code>AccessDenied</Code><Message>kms:Decrypt</Message></Error>");
+  CHECK(!upload(1));
+  CHECK(requests.size() == 4);
+}
+
+TEST_CASE_FIXTURE(scripted_s3,
+                  "only the start of an upload names the KMS key") {
+  const std::string header = "x-amz-server-side-encryption";
+  accept_first_part();
+  respond(200,
+          "<CompleteMultipartUploadResult>x</CompleteMultipartUploadResult>");
+  auto bytes = s3_part_bytes;
+  CHECK(open("s3://abc?sse_kms_key_id=alias/k").write("f", [&] {
+    return std::string(std::exchange(bytes, 0), 'x');
+  }));
+  CHECK(requests[0].headers[header] == "aws:kms");
+  CHECK(requests[0].headers[header + "-aws-kms-key-id"] == "alias/k");
+  CHECK(!requests[1].headers.contains(header));
+  CHECK(!parse_s3_url("s3://abc?sse=AES256&sse_kms_key_id=k"));
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "backups expire after many locked ones") {
+  const std::vector<std::string> names(100, "f");
+  for (std::size_t i = 1; i < names.size(); ++i)
+    reject(403, "AccessDenied");
+  respond(204);
+  auto bucket = open();
+  CHECK(!remove_backups(names, std::bind_front(&s3_bucket::remove, &bucket)));
+  CHECK(responses.empty());
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "credentials files have AWS's syntax") {
+  variables.erase("AWS_ACCESS_KEY_ID");
+  variables["AWS_PROFILE"] = "p";
+  for (const auto* path : {"/.aws/credentials", "/.aws/config"})
+    for (const auto* text :
+         {"[p] # a=b\r\nAWS_ACCESS_KEY_ID=id\r\nAWS_Secret_Access_Key=s\r\n",
+          "[profile p]\n aws_access_key_id: id ; new\n aws_secret_access_key=s",
+          "[p]\naws_access_key_id='id'\ns3 =\n  "
+          "aws_access_key_id=x\naws_secret_access_key=s\n[q];\naws_access_key_"
+          "id=x"}) {
+      contents = {{path, text}};
+      respond(200);
+      REQUIRE(upload(1));
+      CHECK(requests.back().headers["Authorization"].starts_with(
+          "AWS4-HMAC-SHA256 Credential=id/"));
+    }
+  contents = {{"/.aws/config", "[profile p]\nrole_arn=r"}};
+  CHECK(upload(1).failure().text.ends_with(
+      "are not set; /.aws/credentials: no file; /.aws/config: role_arn is not "
+      "supported; the role of the container or instance: "
+      "AWS_EC2_METADATA_DISABLED is set"));
 }
 
 } // namespace praetor::http::cloud::s3_bucket_test
