@@ -68,7 +68,7 @@ TOPICS = {
     "Health": ["health"],
     "KV store and transactions": ["kv", "kv-restore", "txn"],
     "Sessions": ["session"],
-    "Change history": ["changes"],
+    "Change history": ["changes", "record-restore"],
     "Prepared queries": ["query"],
     "Events": ["event"],
     "Network coordinates": ["coordinate"],

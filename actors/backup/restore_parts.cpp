@@ -46,12 +46,20 @@ void go_on(snapshot_archiver_ptr self, const part_job_ptr& job) {
 }
 
 void report_part(http::json_writer& json, const std::string& name,
-                 const storage::restore_plan& plan) {
+                 const storage::restore_plan& plan, bool is_dry_run) {
   json.begin_object();
   json.field("Part", name);
   json.field("Written", plan.written);
   json.field("Removed", plan.removed);
   json.field("Unchanged", plan.unchanged);
+  if (is_dry_run && !plan.deleted.empty()) {
+    json.key("Deleted");
+    json.begin_array();
+    for (const auto& record : plan.deleted)
+      json.string(record);
+    json.end_array();
+    json.field("DeletedUnnamed", plan.deleted_unnamed);
+  }
   json.end_object();
 }
 
@@ -108,7 +116,7 @@ http::rendered_ptr plan_parts(const part_request& asked,
           400, "failed to restore \"" + asked.only[i] +
                    "\": it matches no restorable record in the snapshot or in "
                    "the cluster; nothing was changed");
-    report_part(json, asked.only[i], plan);
+    report_part(json, asked.only[i], plan, asked.is_dry_run);
     summaries.push_back(fmt::format("{}: written={} removed={} unchanged={}",
                                     asked.only[i], plan.written, plan.removed,
                                     plan.unchanged));

@@ -271,6 +271,8 @@ void attempt(snapshot_archiver_ptr self, const keys_job_ptr& job) {
 caf::typed_response_promise<http::rendered_ptr>
 restore_keys(snapshot_archiver_ptr self, const keys_request& asked) {
   PRAETOR_ASSERT(asked.asked && asked.source);
+  if (!asked.asked->asked.record_kind.empty())
+    return restore_record(self, asked);
   auto promise = self->make_response_promise<http::rendered_ptr>();
   attempt(self,
           std::make_shared<keys_job>(keys_job{

@@ -65,6 +65,10 @@ caf::typed_response_promise<http::rendered_ptr>
 restore_parts(snapshot_archiver_ptr self, const part_request& asked,
               const opened_archive& archive);
 
+/// Restores a policy, a role or a config entry from the history.
+caf::typed_response_promise<http::rendered_ptr>
+restore_record(snapshot_archiver_ptr self, const keys_request& request);
+
 } // namespace praetor::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(

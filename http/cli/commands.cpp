@@ -70,6 +70,11 @@ const command command_table[] = {
      connection::spaces, acl_policy_list},
     {"acl policy read", "Read a policy", "[options] -id ID",
      "Prints a policy and its rules.", connection::spaces, acl_policy_read},
+    {"acl policy restore", "Restore an earlier version of a policy",
+     "[options] -name=NAME -at=INDEX",
+     "Returns a policy to its state at a Raft index, and deletes it if it did "
+     "not exist then.",
+     connection::spaces, acl_policy_restore},
     {"acl policy update", "Update a policy", "[options]",
      "Updates a policy. Unspecified fields keep their values.",
      connection::spaces, acl_policy_update},
@@ -84,6 +89,11 @@ const command command_table[] = {
      connection::spaces, acl_role_list},
     {"acl role read", "Read a role", "[options] -id ID", "Prints a role.",
      connection::spaces, acl_role_read},
+    {"acl role restore", "Restore an earlier version of a role",
+     "[options] -name=NAME -at=INDEX",
+     "Returns a role to its state at a Raft index, and deletes it if it did "
+     "not exist then.",
+     connection::spaces, acl_role_restore},
     {"acl role update", "Update a role", "[options]",
      "Updates a role. Unspecified fields keep their values.",
      connection::spaces, acl_role_update},
@@ -178,6 +188,11 @@ const command command_table[] = {
     {"config read", "Read a config entry",
      "[options] -kind <config kind> -name <config name>",
      "Prints a config entry as JSON.", connection::spaces, config_read},
+    {"config restore", "Restore an earlier version of a config entry",
+     "[options] -kind=KIND -name=NAME -at=INDEX",
+     "Returns a config entry to its state at a Raft index, and deletes it if "
+     "it did not exist then.",
+     connection::spaces, config_restore},
     {"config write", "Create or update a config entry",
      "[options] <configuration>",
      "Creates or updates a config entry from an HCL or JSON file, or from "

@@ -1,5 +1,6 @@
 // /v1/kv-restore/: earlier versions of keys. It has a path of its own, because
 // servers that do not know it would take a parameter of /v1/kv/ for a write.
+// /v1/record-restore/: those of policies, roles and config entries.
 
 #include "http/routes/routes.hpp"
 
@@ -44,12 +45,41 @@ action kv_restore(const call& c) {
   return out;
 }
 
+action record_restore(const call& c) {
+  const auto slash = c.rest.find('/');
+  const auto kind = c.rest.substr(0, slash);
+  if ((kind != "policy" && kind != "role" && kind != "config") ||
+      kind.size() + 1 >= c.rest.size())
+    return refuse(
+        400, "The record must be policy/NAME, role/NAME or config/KIND/NAME");
+  if (c.from.has_query("recurse") || c.from.has_query("keep-locked"))
+    return refuse(400, "?recurse and ?keep-locked apply only to keys");
+  auto parsed = kv_restore(c);
+  auto* restore = std::get_if<key_restore_action>(&parsed);
+  if (restore == nullptr)
+    return parsed;
+  // Forwarding would apply this datacenter's index to another history.
+  if (other_datacenter(c.node.primary_datacenter, c.node))
+    return refuse(400, "Restore this record in the primary datacenter, " +
+                           c.node.primary_datacenter +
+                           ", with an index of its history");
+  restore->asked.record_kind = kind;
+  restore->asked.what.name = c.rest.substr(slash + 1);
+  return parsed;
+}
+
 constexpr auto kv_restore_rows = std::to_array({
     route(
         "/v1/kv-restore/{key}", kv_restore,
         preset::strict.with(body_class::value, path_name::key),
         {{"PUT", "Restore a key or a prefix to an earlier index", "object",
           "at,recurse,cas,keep-locked,dry-run,literal,dc", "", "409,410,413"}}),
+    route("/v1/record-restore/{name}", record_restore,
+          preset::strict.with(path_name::record),
+          {{"PUT",
+            "Restore policy/NAME, role/NAME or config/KIND/NAME to an earlier "
+            "index",
+            "object", "at,cas,dry-run,dc", "", "409,410"}}),
 });
 
 } // namespace

@@ -8,6 +8,7 @@ import { count, moment } from './format.js';
 import {
   button, filter_box, heading, link, matches, none, not_yet, notice, quiet, row, shown, tabs, url,
 } from './parts.js';
+import { revert_button, revertible } from './revert.js';
 import { table } from './table.js';
 
 const ANSWER_MAX = 1000; // the API's limit
@@ -22,7 +23,8 @@ let serial = 0; // one index may have many changes
 // Only the words are kept: a change has both of its values.
 const row_of = change => ({
   id: ++serial, index: change.Index, time: Date.parse(change.Time), kind: change.Kind,
-  name: change.Name, to: subject_of(change), words: change_words(change), by: author(change) });
+  name: change.Name, to: subject_of(change), words: change_words(change), by: author(change),
+  record: revertible(change) });
 
 // Asks for the newest changes, and then for those after each answer. `into.rows`
 // has the newest first, and never a gap. The first request names no time: the
@@ -55,8 +57,12 @@ const columns = [
     cell: one => h('span', { title: `index ${one.index}` }, moment(one.time)) },
 ];
 
-const change_table = (view, rows) =>
-  table(view, 'changes', 'Changes, newest first', columns, rows, one => one.id);
+const action_column = view => ({ title: 'Action', class: 'action',
+  cell: ({ record, index }) => record && revert_button(view, record, index) });
+
+const change_table = (view, rows) => table(view, 'changes', 'Changes, newest first',
+  rows.some(change => change.record) ? [...columns, action_column(view)] : columns,
+  rows, one => one.id);
 
 // -- the strip
 
@@ -114,7 +120,8 @@ async function load_older(view) {
 }
 
 const KINDS = { '': 'All kinds', key: 'Keys', service: 'Services', check: 'Checks', node: 'Nodes',
-                session: 'Sessions', leader: 'Elections', server: 'Servers' };
+                session: 'Sessions', policy: 'Policies', role: 'Roles', config: 'Config entries',
+                intention: 'Intentions', leader: 'Elections', server: 'Servers' };
 
 function menus(view) {
   const stay = { focus: false };

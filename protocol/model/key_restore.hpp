@@ -11,6 +11,8 @@ struct key_restore_request {
   /// Only if none of them has changed after this index.
   std::optional<modify_index> unchanged_since = {};
   bool is_dry_run = false; // only tells what would change
+  /// "policy", "role" or "config" if `what.name` is such a record, not a key.
+  std::string record_kind = {};
 };
 
 } // namespace praetor::model

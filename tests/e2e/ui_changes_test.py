@@ -46,6 +46,23 @@ def changes(binary):
     see(off, "dc1/changes", "journal.enabled")
 
 
+@test("a config entry goes back as its preview shows, or not at all")
+def revert_entry(binary):
+    node = Node(binary).start()
+    entry = {"Kind": "service-defaults", "Name": "web"}
+    for protocol in "http", "tcp":
+        node.put("/v1/config", entry | {"Protocol": protocol})
+    tab = see(node, "dc1/changes?kind=config", "Revert")
+    tab.click("td.action button")
+    tab.until_text('"Protocol": "http"', "dialog")
+    look_at(tab, "revert")
+    node.put("/v1/config", entry | {"Protocol": "grpc"})
+    tab.click("dialog .danger")
+    tab.until_text("Another client changed", "dialog")
+    tab.click("dialog .danger")
+    tab.until_text("grpc → http")
+
+
 @test("a key and a folder go back as their preview shows, or not at all")
 def history(binary):
     node = Node(binary).start()

@@ -59,6 +59,15 @@ result<std::string> extended_file_name(const client::client& api,
   return name;
 }
 
+std::string deleted_records(const boost::json::value& part) {
+  std::string text;
+  for (const auto& record : strings_of(member_of(part, "Deleted")))
+    text += "  Would delete " + printable(record) + "\n";
+  if (auto more = number_of(part, "DeletedUnnamed"); more > 0)
+    text += "  Would delete " + std::to_string(more) + " more\n";
+  return text;
+}
+
 /// What a restore of parts has changed, as the agent tells it.
 std::string restored_parts(const std::string& told, bool is_dry_run) {
   auto parts = parse_json_document(told);
@@ -69,7 +78,8 @@ std::string restored_parts(const std::string& told, bool is_dry_run) {
               text_of(one, "Part") + ": " +
               std::to_string(number_of(one, "Written")) + " written, " +
               std::to_string(number_of(one, "Removed")) + " removed, " +
-              std::to_string(number_of(one, "Unchanged")) + " unchanged\n";
+              std::to_string(number_of(one, "Unchanged")) + " unchanged\n" +
+              deleted_records(one);
   return is_dry_run ? text + "Dry run: nothing was changed.\n" : text;
 }
 

@@ -208,6 +208,14 @@ rendered_ptr translated(const model::acl_token& one, modify_index index) {
 
 } // namespace
 
+void write_acl_role(json_writer& json, const model::acl_role& role,
+                    std::map<std::string, std::string> policy_names) {
+  const read_action plain;
+  model::acl_records links;
+  links.policy_names = std::move(policy_names);
+  acl_record_writer(json, plain, links).write(role);
+}
+
 void write_acl_policy(json_writer& json, const model::acl_policy& one) {
   read_action asked;
   asked.query.kind = model::query_kind::acl_record;

@@ -14,5 +14,8 @@ rendered_ptr render_acl(const read_action& asked,
 
 /// A policy with its rules.
 void write_acl_policy(json_writer& json, const model::acl_policy& one);
+/// `policy_names` has the names of the role's policies by ID.
+void write_acl_role(json_writer& json, const model::acl_role& role,
+                    std::map<std::string, std::string> policy_names);
 
 } // namespace praetor::http

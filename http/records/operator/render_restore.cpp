@@ -36,10 +36,14 @@ const char* action_on(const model::kv_entry& old, const model::kv_list& then) {
 
 } // namespace
 
+rendered_ptr render_restore_failure(const error& failure) {
+  return error_reply(failure_status(failure.code), failure.text);
+}
+
 rendered_ptr render(const key_restore_action& asked, const model::kv_list& then,
                     const model::outcome& outcome) {
   if (auto& why = outcome.failure; why.code != errc::ok)
-    return error_reply(failure_status(why.code), why.text);
+    return render_restore_failure(why);
   std::string body;
   json_writer json(body, asked.pretty);
   json.begin_object();

@@ -6,6 +6,8 @@
 
 namespace praetor::http {
 
+rendered_ptr render_restore_failure(const error& failure);
+
 /// What has changed, or would change: `then` has the keys that stay.
 rendered_ptr render(const key_restore_action& asked, const model::kv_list& then,
                     const model::outcome& outcome);

@@ -51,7 +51,8 @@ private:
       write(make());
   }
   template <class Command>
-  void remove(Command&& command) {
+  void remove(Command&& command, const std::string& record) {
+    plan_.name_deleted(record);
     ++plan_.removed;
     plan_.commands.emplace_back(std::forward<Command>(command));
   }
@@ -107,6 +108,7 @@ void planner::keys(const std::string& prefix) {
     if (ends(now_, one.key) || old_.shard_for(one.key).get(one.key))
       return;
     ++plan_.removed;
+    plan_.name_deleted("key " + one.key);
     add({model::kv_verb::remove, one.key});
   });
   each_key(old_, prefix, [&](const model::kv_entry& one) {
@@ -170,9 +172,11 @@ void planner::instance(const model::service& was) {
     auto archived = old_.catalog.check(was.node, check.id);
     auto owner = archived ? old_.catalog.service(was.node, archived->service_id)
                           : nullptr;
-    if (!owner || !model::equal_folded(owner->name, was.name))
-      plan_.commands.emplace_back(
-          model::catalog_deregister{check.node, "", check.id});
+    if (owner && model::equal_folded(owner->name, was.name))
+      continue;
+    plan_.name_deleted("check " + check.node + "/" + check.id);
+    plan_.commands.emplace_back(
+        model::catalog_deregister{check.node, "", check.id});
   }
   write(std::move(all));
 }
@@ -181,7 +185,8 @@ void planner::service(const std::string& name) {
   for (auto& one : now_.catalog.instances(name)) {
     auto was = old_.catalog.service(one->node, one->id);
     if (!was || model::fold(was->name) != model::fold(name))
-      remove(model::catalog_deregister{one->node, one->id, ""});
+      remove(model::catalog_deregister{one->node, one->id, ""},
+             "instance " + one->node + "/" + one->id);
   }
   for (auto& one : old_.catalog.instances(name))
     if (!is_node_revoked(old_, now_, one->node))
@@ -191,7 +196,8 @@ void planner::service(const std::string& name) {
 void planner::queries() {
   for (auto& one : now_.queries.all())
     if (!old_.queries.get(one->id))
-      remove(model::query_remove{one->id});
+      remove(model::query_remove{one->id},
+             "query " + (one->name.empty() ? one->id : one->name));
   auto archived = old_.queries.all();
   // One that belongs to a session ends with it.
   std::erase_if(archived, [&](auto& query) {
@@ -232,7 +238,9 @@ void planner::entries_if(bool is_mesh_entry) {
   auto& here = mesh_of(now_);
   for (auto& one : here.entries())
     if (is_selected(*one) && !was.find(model::kind_of(*one), one->name))
-      remove(packed(model::config_remove{model::kind_of(*one), one->name}));
+      remove(packed(model::config_remove{model::kind_of(*one), one->name}),
+             "config entry " + std::string(name_of(model::kind_of(*one))) +
+                 "/" + one->name);
   for (auto& one : was.entries()) {
     if (!is_selected(*one))
       continue;
@@ -274,7 +282,9 @@ void planner::intentions() {
     auto archived = mesh_of(old_).intention(rule->id);
     // One that connects other services now could block an archived one.
     if (!archived)
-      remove(packed(model::intention_remove{rule->id}));
+      remove(packed(model::intention_remove{rule->id}),
+             "intention " + rule->source.name + " -> " +
+                 rule->destination.name);
     else if (archived->source != rule->source ||
              archived->destination != rule->destination)
       plan_.commands.emplace_back(packed(model::intention_remove{rule->id}));
@@ -296,6 +306,16 @@ constexpr std::pair<std::string_view, kind_of> part_names[] = {
 };
 
 } // namespace
+
+void restore_plan::name_deleted(const std::string& record) {
+  // All tokens of a large cluster fit, in a response of a few megabytes.
+  constexpr std::size_t names_max = 10'000;
+  constexpr std::size_t name_bytes_max = 512;
+  if (deleted.size() < names_max)
+    deleted.push_back(record.substr(0, name_bytes_max));
+  else
+    ++deleted_unnamed;
+}
 
 result<state_part> parse_state_part(std::string_view text) {
   if (text == "kv")

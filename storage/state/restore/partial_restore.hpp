@@ -33,6 +33,11 @@ struct restore_plan {
   std::uint64_t written = 0; // records
   std::uint64_t removed = 0; // that were made since
   std::uint64_t unchanged = 0;
+  /// The first of the records that the commands delete, such as "policy web".
+  std::vector<std::string> deleted = {};
+  std::uint64_t deleted_unnamed = 0;
+
+  void name_deleted(const std::string& record);
 };
 
 /// Who asks, and when.

@@ -60,6 +60,11 @@ model::acl_token_put put_token(const model::acl_token& was,
   return made;
 }
 
+std::string with_description(const std::string& name,
+                             const std::string& description) {
+  return description.empty() ? name : name + " (" + description + ")";
+}
+
 bool can_become(const model::acl_token& now, const model::acl_token& was) {
   return now.secret == was.secret && now.expires == was.expires &&
          now.local == was.local && now.auth_method == was.auth_method &&
@@ -121,7 +126,10 @@ private:
     plan_.commands.emplace_back(model::acl_change{std::move(change)});
   }
   // A record that is created again counts as written, not as removed.
-  void remove(record_kind kind, const std::string& id, bool returns = false) {
+  void remove(record_kind kind, const std::string& id,
+              const std::string& record, bool returns = false) {
+    if (!returns)
+      plan_.name_deleted(record);
     plan_.removed += returns ? 0 : 1;
     add(model::acl_remove{kind, id, "", 0});
   }
@@ -177,6 +185,7 @@ void acl_restore_planner::remove_tokens() {
   for (auto& token : current_.all(model::acl_kind::token).tokens)
     if (token != caller_ && !is_updatable(*token))
       remove(record_kind::token, token->accessor,
+             with_description("token " + token->accessor, token->description),
              archived_.token(token->accessor) != nullptr);
 }
 
@@ -189,7 +198,7 @@ void acl_restore_planner::restore_policies() {
       continue;
     auto namesake = archived_.policy_named(policy->name);
     if (!archived_.policy(policy->id) && !caller_links_.contains(policy->id)) {
-      remove(record_kind::policy, policy->id);
+      remove(record_kind::policy, policy->id, "policy " + policy->name);
     } else if (namesake && namesake->id != policy->id) {
       auto renamed = *policy;
       renamed.name = is_template_record(*policy)
@@ -216,7 +225,7 @@ void acl_restore_planner::restore_roles() {
     auto archived = archived_.role(role->id);
     auto namesake = archived_.role_named(role->name);
     if (!archived && !caller_links_.contains(role->id)) {
-      remove(record_kind::role, role->id);
+      remove(record_kind::role, role->id, "role " + role->name);
     } else if (namesake && namesake != archived) {
       auto renamed =
           archived ? writable(*archived, archived_) : writable(*role, current_);
@@ -234,10 +243,12 @@ void acl_restore_planner::restore_auth_methods() {
   for (auto& rule : current_.all(acl_kind::binding_rule).binding_rules)
     if (!is_updatable(*rule))
       remove(record_kind::binding_rule, rule->id,
+             with_description("binding rule " + rule->id, rule->description),
              archived_.binding_rule(rule->id) != nullptr);
   for (auto& method : current_.all(acl_kind::auth_method).auth_methods)
     if (is_removed_method(method->name))
       remove(record_kind::auth_method, method->name,
+             "auth method " + method->name,
              archived_.auth_method(method->name) != nullptr);
   for (auto& method : archived_.all(acl_kind::auth_method).auth_methods)
     if (count_write(current_.auth_method(method->name), *method))
