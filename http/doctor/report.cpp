@@ -204,6 +204,7 @@ health::member_facts member_facts_from(const json::value& told) {
 health::backup_facts backups_from(const json::value& told) {
   health::backup_facts out;
   out.are_made = truth_of(told, "Enabled");
+  out.interval_seconds = number_of(told, "IntervalSeconds");
   out.failure = text_of(member_of(told, "Failure"), "Reason");
   if (const auto& last = member_of(told, "Last"); last.is_object())
     out.age_seconds = number_of(last, "AgeSeconds");

@@ -248,7 +248,9 @@ void judge_backups(const cluster_facts& facts, findings& out) {
     out.push_back({severity::error, "backups",
                    "The latest backup failed" + where + ": " + made.failure,
                    advice});
-  else if (made.age_seconds && *made.age_seconds > old_backup_seconds)
+  else if (made.age_seconds &&
+           *made.age_seconds >
+               std::max(old_backup_seconds, made.interval_seconds + day))
     out.push_back({severity::warning, "backups",
                    "The last successful backup is " +
                        counted(*made.age_seconds / day, "day") + " old.",
