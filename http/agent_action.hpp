@@ -65,6 +65,7 @@ struct self {};
 struct members {
   bool wan = false;
   std::string filter = {};
+  bool as_targets = false; // for the HTTP service discovery of Prometheus
 };
 struct metrics {
   bool prometheus = false;
@@ -281,6 +282,7 @@ struct agent_action {
   std::string token = {};
   model::rights who = {}; // those of the token, once they are known
   model::author by = {};
+  bool has_default_token = false; // the request had no token of its own
 };
 
 } // namespace praetor::http

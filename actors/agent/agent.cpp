@@ -14,8 +14,6 @@
 #include "http/replies.hpp"
 #include "protocol/model/local_tags.hpp"
 
-#include <fmt/ranges.h>
-
 namespace praetor::actors {
 namespace {
 
@@ -49,6 +47,7 @@ struct call_handler {
   model::rights who; // null: everybody may do everything
   const std::string& token;
   const model::author& by;
+  bool has_default_token;
 
   client_id client() const {
     return client_of(who ? token : "", by.address, by.node);
@@ -56,17 +55,20 @@ struct call_handler {
   agent_state& state() const { return self->state; }
 
   // Answers when the change is settled: until then nothing was promised.
-  agent::waiter answer_when_settled(agent_reply promise) {
-    return wait_for(self, [promise](const std::string& fault) mutable {
-      promise.deliver(fault.empty() ? http::empty_reply(200)
-                                    : error_reply(500, fault));
+  agent::waiter answer_when_settled(
+      agent_reply promise,
+      const http::rendered_ptr& success = http::empty_reply(200)) {
+    return wait_for(self, [promise, success](const std::string& fault) mutable {
+      promise.deliver(fault.empty() ? success : error_reply(500, fault));
     });
   }
   // `change` gets the waiter, and may fail.
   template <class Change>
-  agent_reply settle(const Change& change, int failed = 500) {
+  agent_reply
+  settle(const Change& change, int failed = 500,
+         const http::rendered_ptr& success = http::empty_reply(200)) {
     auto promise = answer_later(self);
-    auto whose = answer_when_settled(promise);
+    auto whose = answer_when_settled(promise, success);
     status made = change(whose);
     if (!made) {
       state().waiters.erase(whose);
@@ -81,7 +83,8 @@ struct call_handler {
   agent_reply operator()(const http::agent::register_service& asked) {
     auto& definition = asked.definition;
     std::optional<model::service_definition> sidecar;
-    if (auto refusal = refuse_registration(state(), asked, token, sidecar))
+    if (auto refusal =
+            refuse_registration(state(), asked, stored_token(), sidecar))
       return answer_now(self, refusal);
     auto& proxy = sidecar ? sidecar->service : definition.service;
     if (auto warning = http::proxy_warning(proxy); !warning.empty())
@@ -99,7 +102,7 @@ struct call_handler {
           return add_service(state(), with_token(definition),
                              asked.replace_checks, whose);
         },
-        by_code);
+        by_code, review_registration(state(), definition));
   }
 
   // Why it may not be; null: it may.
@@ -107,11 +110,16 @@ struct call_handler {
     return who ? refuse(*who, asked, state().local) : nullptr;
   }
 
-  // The catalogue hears of it on behalf of who has registered it.
+  // The catalogue hears of it on behalf of who has registered it. Without a
+  // token of its own, it follows the agent's default token as that changes.
+  std::optional<std::string> stored_token() const {
+    if (token.empty())
+      return std::nullopt; // the token in the definition counts
+    return has_default_token ? "" : token;
+  }
   template <class Wish>
   Wish with_token(Wish definition) {
-    if (!token.empty())
-      definition.token = token;
+    definition.token = stored_token().value_or(definition.token);
     return definition;
   }
 
@@ -157,9 +165,11 @@ struct call_handler {
                         const char* type = "") {
     if (auto ok = state().memory.admit(definition); !ok)
       return answer_now(self, error_reply(429, ok.failure().text));
-    return settle([&](auto whose) {
-      return state().core.add_check(definition, type, whose);
-    });
+    return settle(
+        [&](auto whose) {
+          return state().core.add_check(definition, type, whose);
+        },
+        500, review_registration(state(), definition));
   }
 
   agent_reply operator()(const http::agent::deregister_check& asked) {
@@ -209,7 +219,9 @@ struct call_handler {
       return answer_now(self, http::empty_reply(200));
     if (!enable)
       return (*this)(http::agent::deregister_check{definition.id});
-    return put_check(with_token(definition), "maintenance");
+    // Even the default token is stored, as the service's own may be deleted.
+    definition.token = token;
+    return put_check(definition, "maintenance");
   }
 
   agent_reply operator()(const http::agent::service_maintenance& asked) {
@@ -259,20 +271,7 @@ struct call_handler {
   }
 
   agent_reply operator()(const http::agent::reload&) {
-    auto needs_restart = state().context->on_reload();
-    if (!needs_restart)
-      return answer_now(self, error_reply(500, needs_restart.failure().text));
-    // Applied at once, because the caller's next request needs the tokens.
-    auto overridden_tokens = apply_reloaded_config(self);
-    auto response = std::make_shared<http::rendered>(*http::empty_reply(200));
-    auto report = [&](const char* header, const auto& names) {
-      if (!names.empty())
-        response->headers.push_back(
-            {header, fmt::to_string(fmt::join(names, ", "))});
-    };
-    report("X-Praetor-Restart-Required", *needs_restart);
-    report("X-Praetor-Overridden-Tokens", overridden_tokens);
-    return answer_now(self, response);
+    return reload_files(self);
   }
   agent_reply operator()(const http::agent::leave&) {
     auto promise = answer_later(self);
@@ -298,15 +297,17 @@ struct call_handler {
 // The only entry point of API requests, and thus the only ACL check.
 agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   auto& state = self->state;
-  call_handler handler{self, action.pretty, action.who, action.token,
-                       action.by};
+  call_handler handler{self,         action.pretty, action.who,
+                       action.token, action.by,     action.has_default_token};
   io::bill_message(handler.client());
-  if (auto denial = handler.refused(action.request))
+  const auto shared_report = share_ttl_report(self, action);
+  const auto& call = shared_report ? *shared_report : action.request;
+  if (auto denial = handler.refused(call))
     return answer_now(self, denial);
   if (auto reply = state.components.route(action))
     return *reply;
   state.core.act_for(action.by);
-  auto reply = std::visit(handler, action.request);
+  auto reply = std::visit(handler, call);
   state.core.act_for({});
   return reply;
 }
@@ -397,6 +398,7 @@ void on_change(agent_ptr self) {
   self->state.context->proxies->set_registered(self->state.local.proxies);
   follow_defaults(self);
   expose_checks(self);
+  report_definitions(self->state);
   wake_service_queries(self->state);
   carry_out(self);
 }
@@ -428,6 +430,7 @@ timed_agent_actor::behavior_type agent(agent_ptr self,
       [=](at::reload, const local_definitions& wanted) {
         return take_definitions(self, wanted);
       },
+      [=](at::reload, std::uint64_t id) { answer_reload(self->state, id); },
       [=](at::lead, bool has_leader) { on_lead(self, has_leader); },
       [=](at::summary) { return summarize(self->state); },
       [=](at::is_target, const model::user_event& event) {

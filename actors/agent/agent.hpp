@@ -54,6 +54,13 @@ struct deregistration_pause {
   instant ends{};
 };
 
+/// A request to reload, which waits for the servers' verdict on the
+/// definitions.
+struct pending_reload {
+  agent_reply promise;
+  http::rendered_ptr response; // without the warnings
+};
+
 struct container_registry;
 
 struct agent_state {
@@ -102,7 +109,12 @@ struct agent_state {
   /// Null unless `docker.register` is set.
   std::shared_ptr<container_registry> containers;
 
-  std::uint64_t next_ticket = 1; // the next key in the two maps below
+  std::vector<std::string> file_warnings; // from the last start or reload
+  std::vector<std::string> warnings;      // about all definitions, as reported
+  bool has_compared_files = false; // with the catalog, since they were read
+
+  std::uint64_t next_ticket = 1; // the next key in the three maps below
+  std::map<std::uint64_t, pending_reload> reloads;
   /// Called when a change has reached the disk and the catalog, with the disk's
   /// error message or an empty string.
   std::map<agent::waiter, std::function<void(const std::string&)>> waiters;
@@ -112,9 +124,10 @@ struct agent_state {
   std::vector<agent_reply> leavers;
 };
 
-/// With the timers of the held failures and of the listener watch.
+/// With the timers of the held failures, the listener watch and reloads.
 using timed_agent_actor =
-    agent_actor::extend<caf::reacts_to<at::tick>, caf::reacts_to<at::watch>>;
+    agent_actor::extend<caf::reacts_to<at::tick>, caf::reacts_to<at::watch>,
+                        caf::reacts_to<at::reload, std::uint64_t>>;
 using agent_ptr = io::pinned_ptr<timed_agent_actor, agent_state>;
 
 timed_agent_actor::behavior_type agent(agent_ptr self,
@@ -142,7 +155,7 @@ inline agent_reply answer_now(agent_ptr self, http::rendered_ptr response) {
 http::rendered_ptr
 refuse_registration(agent_state& state,
                     const http::agent::register_service& call,
-                    const std::string& token,
+                    const std::optional<std::string>& token,
                     std::optional<model::service_definition>& sidecar);
 
 /// These also update `agent_state::memory`.
@@ -150,8 +163,26 @@ status add_service(agent_state& state, model::service_definition definition,
                    bool replaces_checks, agent::waiter whose = 0);
 void retire(agent_ptr self, const std::string& service);
 
-/// Returns false and keeps the old definitions if the new ones are invalid.
+/// Returns false if there are warnings about the definitions.
 bool take_definitions(agent_ptr self, const local_definitions& wanted);
+
+// -- warnings.cpp: definitions that are accepted, but probably wrong ---------
+
+/// Logs the new warnings, and passes all to `doctor`.
+void report_definitions(agent_state& state);
+/// These precede a registration by the API, and return its response.
+http::rendered_ptr
+review_registration(const agent_state& state,
+                    const model::service_definition& definition);
+http::rendered_ptr
+review_registration(const agent_state& state,
+                    const model::check_definition& definition);
+
+/// PUT /v1/agent/reload.
+agent_reply reload_files(agent_ptr self);
+/// Answers the pending reloads, unless the definitions are still being synced.
+void answer_synced_reloads(agent_state& state);
+void answer_reload(agent_state& state, std::uint64_t ticket);
 
 // -- docker/containers.cpp: the services of containers -----------------------
 
@@ -203,6 +234,11 @@ void start_checker(agent_ptr self, const std::string& id,
                    std::size_t batch_size = 1);
 void stop_checker(agent_ptr self, const std::string& id);
 void on_report(agent_ptr self, const check_report& news);
+/// A TTL report counts for all checks that were defined with its ID and that
+/// its token may write. Returns the report for the first, and sends the others.
+/// Empty if the request needs no such treatment.
+std::optional<http::agent::request>
+share_ttl_report(agent_ptr self, const http::agent_action& action);
 
 // -- outages.cpp: failures that an outage may have caused --------------------
 

@@ -2,8 +2,11 @@
 
 #include "actors/agent/agent.hpp"
 
+#include "actors/acl/agent_access.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "protocol/model/local_definitions.hpp"
 
 namespace praetor::actors {
 
@@ -132,6 +135,30 @@ void on_report(agent_ptr self, const check_report& news) {
                "agent: Check is now {}: check={}", news.status, news.id);
   self->state.core.on_status(news.id, news.status, news.output);
   carry_out(self);
+}
+
+std::optional<http::agent::request>
+share_ttl_report(agent_ptr self, const http::agent_action& action) {
+  const auto& local = self->state.local;
+  const auto* report = std::get_if<http::agent::update_check>(&action.request);
+  if (report == nullptr || local.copied_checks.empty() ||
+      model::declared_check_id(report->id) != report->id)
+    return std::nullopt;
+  std::optional<http::agent::request> first;
+  for (const auto* check : checks_declared_as(local, report->id)) {
+    auto copy = action;
+    std::get<http::agent::update_check>(copy.request).id = check->record.id;
+    if (check->definition.kind() != "ttl" ||
+        (action.who && refuse(*action.who, copy.request, local)))
+      continue;
+    if (!first)
+      first = copy.request;
+    else // only the removal of the check, or a stop, can make this fail
+      request(self, caf::actor_cast<agent_actor>(self->ctrl()), at::call::value,
+              std::move(copy))
+          .then([](const http::rendered_ptr&) {}, [](caf::error&) {});
+  }
+  return first;
 }
 
 } // namespace praetor::actors

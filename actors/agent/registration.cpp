@@ -6,18 +6,10 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/messages/job_board.hpp"
 #include "http/records/mesh/proxies.hpp"
+#include "protocol/model/local_definitions.hpp"
 
 namespace praetor::actors {
-
-constexpr job_kind definitions_job{
-    .name = "definitions",
-    .problem = "Failed to register the configured services and checks",
-    .advice = "Correct the definition, and reload the agent (systemctl reload "
-              "praetor, or SIGHUP).",
-    .level = health::severity::error,
-    .grace = {}};
 
 std::vector<std::string> apply_reloaded_config(agent_ptr self) {
   auto& context = *self->state.context;
@@ -66,7 +58,7 @@ void postpone_deregistration(agent_state& state, const std::string& id) {
 http::rendered_ptr
 refuse_registration(agent_state& state,
                     const http::agent::register_service& call,
-                    const std::string& token,
+                    const std::optional<std::string>& token,
                     std::optional<model::service_definition>& sidecar) {
   using http::error_reply;
   const auto& definition = call.definition;
@@ -91,8 +83,7 @@ refuse_registration(agent_state& state,
   if (!fits)
     return error_reply(413, fits.failure().text);
   auto admit = [&](model::service_definition charged) {
-    if (!token.empty())
-      charged.token = token;
+    charged.token = token.value_or(charged.token);
     return state.memory.admit(charged);
   };
   fits = admit(definition);
@@ -121,27 +112,27 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
     state.core.set_node(*wanted.node);
   }
   state.core.discard_outputs(wanted.discard_check_output);
-  auto services = with_sidecars(state, wanted.services);
-  status taken =
-      services ? state.core.set_definitions(*std::move(services), wanted.checks)
-               : services.failure();
-  state.context->published->jobs.report(definitions_job, taken);
-  if (!taken)
-    log::error(
-        "agent: failed to register the configured services and checks: {}",
-        taken.failure().text);
+  auto& warnings = state.file_warnings;
+  warnings.clear();
+  auto services = with_sidecars(state.context->config(), state.local,
+                                wanted.services, warnings);
+  std::ranges::move(
+      state.core.set_definitions(std::move(services), wanted.checks),
+      std::back_inserter(warnings));
+  for (const auto& warning : dns_name_warnings(state.local))
+    log::warn("agent: {}", warning);
   // What was kept must be here before the first comparison with the
   // catalogue, which would otherwise lose it.
   state.core.restore(wanted.kept, {check_fault, http::stored_proxy_fault},
                      state.context->wall_ms());
   state.memory.update_all();
   follow_containers(self);
-  if (taken)
-    state.core.compare();
+  state.has_compared_files = false;
+  state.core.compare();
   on_change(self);
   if (!state.first_probes)
     state.first_probes.emplace();
-  return taken.has_value();
+  return state.warnings.empty();
 }
 
 } // namespace praetor::actors

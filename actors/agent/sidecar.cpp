@@ -34,28 +34,4 @@ std::string registered_sidecar(const model::local_state& local,
   return is_its ? id : std::string();
 }
 
-result<std::vector<model::service_definition>>
-with_sidecars(const agent_state& state,
-              std::vector<model::service_definition> services) {
-  // Ports that this reload gives away are taken for those after it.
-  auto known = state.local;
-  auto count = services.size();
-  auto& ports = state.context->config().ports;
-  for (std::size_t i = 0; i < count; ++i) {
-    auto given = read_sidecar(services[i]);
-    if (!given)
-      return given.failure();
-    if (!*given)
-      continue;
-    auto made =
-        model::make_sidecar(services[i], **std::move(given),
-                            {ports.sidecar_min, ports.sidecar_max}, known);
-    if (!made)
-      return made.failure();
-    known.services[made->service.id] = {*made, true};
-    services.push_back(*std::move(made));
-  }
-  return services;
-}
-
 } // namespace praetor::actors

@@ -15,9 +15,4 @@ sidecar_of(const agent_state& state, const model::service_definition& owner);
 std::string registered_sidecar(const model::local_state& local,
                                const std::string& service);
 
-/// The services and behind them all of their sidecars.
-result<std::vector<model::service_definition>>
-with_sidecars(const agent_state& state,
-              std::vector<model::service_definition> services);
-
 } // namespace praetor::actors

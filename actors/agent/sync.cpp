@@ -60,6 +60,7 @@ void note_sync_error(agent_state& state, std::string cause) {
 void update_blocked_tag(agent_ptr self) {
   auto& state = self->state;
   report_sync_state(state);
+  answer_synced_reloads(state);
   bool is_blocked = !state.blocked.empty();
   if (is_blocked == state.has_blocked_tag ||
       (!is_blocked && state.syncs_in_progress > 0))
@@ -332,12 +333,13 @@ void propose(agent_ptr self, const agent::proposal& what) {
 
 void compare(agent_ptr self) {
   auto done = [self](const error& why) {
+    self->state.has_compared_files = true;
     if (why.code == errc::ok)
       return repair(self);
     if (why.text != self->state.sync_error)
       log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
     if (why.code == errc::denied) {
-      self->state.blocked = {"node info"};
+      self->state.blocked = {agent::node_sync_text};
     } else {
       note_sync_error(self->state, why.text);
       self->state.core.on_comparison_failure();

@@ -6,7 +6,7 @@
 #include "protocol/health/check.hpp"
 #include "protocol/health/expectations.hpp"
 #include "protocol/model/limit_checks.hpp"
-#include "protocol/model/local_state.hpp"
+#include "protocol/model/local_definitions.hpp"
 #include "protocol/model/local_tags.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
 #include "protocol/model/metadata.hpp"
@@ -149,6 +149,42 @@ read_sidecar(const model::service_definition& owner) {
                   "Bad request: Invalid check in sidecar_service: " +
                       ok.failure().text);
   return optional_definition(*std::move(given));
+}
+
+std::vector<model::service_definition>
+with_sidecars(const agent_config& config, model::local_state known,
+              std::vector<model::service_definition> services,
+              std::vector<std::string>& warnings) {
+  const model::sidecar_ports ports{config.ports.sidecar_min,
+                                   config.ports.sidecar_max};
+  for (std::size_t i = 0, count = services.size(); i < count; ++i) {
+    auto block = read_sidecar(services[i]);
+    if (block && !*block)
+      continue;
+    auto sidecar = block ? model::make_sidecar(services[i], **std::move(block),
+                                               ports, known)
+                         : block.failure();
+    if (!sidecar) {
+      warnings.push_back("failed to register the sidecar of service \"" +
+                         services[i].service.name +
+                         "\": " + sidecar.failure().text);
+      continue;
+    }
+    // Its port is taken for those after it.
+    known.services[sidecar->service.id] = {*sidecar, true};
+    services.push_back(*std::move(sidecar));
+  }
+  return services;
+}
+
+std::vector<std::string> definition_warnings(const agent_config& config) {
+  model::local_state local(config.node_name, script_permit_of(config));
+  std::vector<std::string> warnings;
+  local.set_definitions(with_sidecars(config, local, config.services, warnings),
+                        config.checks, warnings);
+  for (const auto& more : {check_warnings(local), dns_name_warnings(local)})
+    std::ranges::copy(more, std::back_inserter(warnings));
+  return warnings;
 }
 
 } // namespace praetor::actors

@@ -4,7 +4,7 @@
 // The agent does not start, and does not reload, on one that cannot.
 
 #include "actors/config/config.hpp"
-#include "protocol/model/script_permit.hpp"
+#include "protocol/model/local_state.hpp"
 
 namespace praetor::actors {
 
@@ -30,5 +30,16 @@ using optional_definition = std::optional<model::service_definition>;
 /// worded as clients of Consul know it.
 result<optional_definition>
 read_sidecar(const model::service_definition& owner);
+
+/// The services of the files, followed by their sidecars. A sidecar that cannot
+/// be built adds a line to `warnings` instead.
+std::vector<model::service_definition>
+with_sidecars(const agent_config& config, model::local_state known,
+              std::vector<model::service_definition> services,
+              std::vector<std::string>& warnings);
+
+/// Applies the definitions as a new agent would, and returns its warnings. They
+/// must have passed `check_definitions`.
+std::vector<std::string> definition_warnings(const agent_config& config);
 
 } // namespace praetor::actors

@@ -6,6 +6,7 @@
 #include "actors/config/files.hpp"
 #include "actors/config/origins.hpp"
 #include "actors/config/reference.hpp"
+#include "actors/config/runnable.hpp"
 #include "actors/config/tls_check.hpp"
 #include "http/json/format.hpp"
 #include "http/json/read.hpp"
@@ -97,6 +98,8 @@ int validate_config(const http::cli::validation& what,
   if (what.explain)
     settings = origins.explain(*draft);
   auto& warnings = draft->config.warnings;
+  for (const auto& warning : definition_warnings(draft->config))
+    warnings.push_back("Warning: " + warning);
   // As in Consul, a file may be valid on a host that lacks its certificates.
   if (auto here = check_host(draft->config); !here)
     warnings.push_back("Warning: an agent would fail to start with this "

@@ -13,11 +13,13 @@
 #include "actors/writes/submit.hpp"
 #include "http/records/acl/render_acl.hpp"
 #include "http/records/acl/templated_policies.hpp"
+#include "http/warning_header.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "protocol/model/local_definitions.hpp"
 #include "storage/state/kv/tree_reads.hpp"
 #include "storage/state/migration/mirrored_hosts.hpp"
 #include "storage/state/migration/record.hpp"
@@ -81,11 +83,7 @@ void conclude_write(const open_request& to,
   if (to.take_outcome(outcome))
     return;
   auto response = http::render(spec, outcome);
-  if (!warns)
-    return to.answer(response);
-  auto copy = std::make_shared<http::rendered>(*response);
-  copy->headers.push_back({"X-Praetor-Warning", warning});
-  to.answer(copy);
+  to.answer(warns ? http::with_warnings(response, {warning}) : response);
 }
 
 struct acl_service {
@@ -237,6 +235,21 @@ void propose(const open_request& to, const serving_parts& with, proposal write,
          answer_failure(to));
 }
 
+// An agent warns about its own services. Registrars repeat their requests, so
+// only a new instance causes a warning about its name.
+std::string warning_of(const serving_parts& with,
+                       const http::write_action& write) {
+  auto warning = write_warning(write.command);
+  const auto* put = std::get_if<model::catalog_register>(&write.command);
+  if (!warning.empty() || write.is_from_agent || !put || !put->service)
+    return warning;
+  warning = model::dns_name_warning(put->service->name);
+  if (!warning.empty() && with.readers->newest().shared()->catalog.service(
+                              put->node.name, put->service->id))
+    warning.clear();
+  return warning;
+}
+
 } // namespace
 
 model::stamp stamp_of(const open_request& to, const serving_parts& with,
@@ -276,11 +289,12 @@ void send_write(const open_request& to, const serving_parts& with,
   auto done = [=, &with, spec = std::move(asked.response),
                pending = *std::move(lease),
                prefix = deleted_prefix(asked.command),
-               warning = write_warning(asked.command)](
-                  const model::outcome& outcome) {
+               warning =
+                   warning_of(with, asked)](const model::outcome& outcome) {
     come_back(to, with, followed, outcome);
     auto now = with.time->now();
-    with.measured->time(metric, now - began, now);
+    if (with.readers->source().raft.is_leader()) // it times forwarded ones too
+      with.measured->time(metric, now - began, now);
     if (spec.shows && outcome.failure.code == errc::ok)
       return show_written(to, with, *spec.shows);
     if (!prefix.empty() && has_deleted_nothing(*with.readers->newest().shared(),

@@ -4,6 +4,7 @@
 #include "http/cli/effects.hpp"
 #include "http/cli/libraries.hpp"
 #include "http/cli/text.hpp"
+#include "http/warning_header.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -171,6 +172,8 @@ int reload(call& c) {
     c.to.err << "Warning: persisted ACL tokens override these changed tokens: "
              << types << ". Use '" << c.self.command
              << " acl set-agent-token' to replace them.\n";
+  for (const auto& warning : split_warnings(done->headers["x-praetor-warning"]))
+    c.warn(warning);
   return c.say("Configuration reload triggered");
 }
 

@@ -4,6 +4,7 @@
 #include "http/cli/service_file.hpp"
 #include "http/cli/text.hpp"
 #include "http/pattern.hpp"
+#include "http/warning_header.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter.hpp"
 
@@ -135,6 +136,9 @@ int register_all(call& c, const std::vector<json::value>& all) {
       return c.refuse("Error registering service \"" +
                           printable(text_of(service, "Name")) + "\"",
                       done);
+    for (const auto& warning :
+         split_warnings(done->headers["x-praetor-warning"]))
+      c.warn(warning);
     c.say("Registered service: " + printable(text_of(service, "Name")));
   }
   return 0;

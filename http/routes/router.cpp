@@ -247,6 +247,8 @@ routed handle(const request& from, const node_context& node, const route& one,
   attach_origin(from, out.what);
   if (node.acl)
     std::visit(token_stamp{token}, out.what);
+  if (auto* local = std::get_if<agent_action>(&out.what))
+    local->has_default_token = token_of(from).empty();
   return out;
 }
 

@@ -147,6 +147,18 @@ void core::follow(const model::probe_changes& changes) {
   follow_aliases();
 }
 
+// The copies go first, so that their services always have a check.
+void core::follow_copies(const model::probe_changes& changes,
+                         const std::string& claimant, waiter whose) {
+  for (const auto& id : changes.start)
+    if (auto copy = local_.checks.find(id);
+        copy != local_.checks.end() &&
+        copy->second.record.service_id != claimant) {
+      tell(task_kind::check, id, whose);
+      keep_check(id, whose);
+    }
+}
+
 void core::note_move(const model::service& next) {
   auto old = local_.services.find(next.id.empty() ? next.name : next.id);
   if (old != local_.services.end() &&
@@ -167,6 +179,7 @@ status core::add_service(model::service_definition definition,
     return changes.failure();
   hold(whose);
   mark_tags(id, whose);
+  follow_copies(*changes, id, whose);
   for (auto& check : changes->stop) {
     tell(task_kind::check_removal, check, 0, owner);
     keep_check(check, whose);
@@ -174,7 +187,10 @@ status core::add_service(model::service_definition definition,
   tell(task_kind::service, id, whose);
   keep_service(id, whose);
   for (auto& check : changes->start) {
-    if (registration_restarts_ttl(local_.checks.at(check)))
+    auto added = local_.checks.find(check);
+    if (added == local_.checks.end() || added->second.record.service_id != id)
+      continue;
+    if (registration_restarts_ttl(added->second))
       expiries_.by_check.erase(check);
     keep_check(check, whose);
   }
@@ -219,18 +235,23 @@ status core::set_weights(const std::string& id, model::service_weights weights,
 
 status core::add_check(model::check_definition definition,
                        const std::string& type, waiter whose) {
-  auto id = definition.id.empty() ? definition.name : definition.id;
   auto changes = local_.add_check(std::move(definition), false);
   if (!changes)
     return changes.failure();
+  const auto id = changes->start.back();
   if (!type.empty())
     local_.checks.at(id).record.type = type;
   if (registration_restarts_ttl(local_.checks.at(id)))
     expiries_.by_check.erase(id);
   hold(whose);
   sync_tags(whose);
+  follow_copies(*changes, local_.checks.at(id).record.service_id, whose);
   tell(task_kind::check, id, whose);
   keep_check(id, whose);
+  for (const auto& copy : changes->stop) {
+    tell(task_kind::check_removal, copy, 0, token_of_check(id));
+    keep_check(copy, whose);
+  }
   follow(*changes);
   settle(whose);
   return {};
@@ -250,8 +271,9 @@ bool core::remove_check(const std::string& id, waiter whose) {
   return true;
 }
 
-status core::set_definitions(std::vector<model::service_definition> services,
-                             std::vector<model::check_definition> checks) {
+std::vector<std::string>
+core::set_definitions(std::vector<model::service_definition> services,
+                      std::vector<model::check_definition> checks) {
   // The files of those that the configuration defines now, or that went with
   // their service, must not bring them back.
   std::vector<std::string> kept_services;
@@ -264,9 +286,13 @@ status core::set_definitions(std::vector<model::service_definition> services,
       kept_checks.push_back(id);
   for (const auto& definition : services)
     note_move(definition.service);
-  auto changes = local_.set_definitions(std::move(services), std::move(checks));
-  if (!changes)
-    return changes.failure();
+  std::vector<std::string> warnings;
+  const auto changes =
+      local_.set_definitions(std::move(services), std::move(checks), warnings);
+  // A check of the API may have yielded its ID.
+  for (const auto& id : changes.start)
+    if (!local_.checks.at(id).from_files)
+      keep_check(id);
   auto is_gone = [](auto& all, const std::string& id) {
     auto found = all.find(id);
     return found == all.end() || found->second.from_files;
@@ -278,8 +304,8 @@ status core::set_definitions(std::vector<model::service_definition> services,
     if (is_gone(local_.checks, id))
       keep_check(id);
   mark_reloaded_tags();
-  follow(*changes);
-  return {};
+  follow(changes);
+  return warnings;
 }
 
 void core::set_node(const model::node& node) {

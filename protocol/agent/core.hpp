@@ -129,8 +129,10 @@ public:
   bool remove_check(const std::string& id, waiter whose = 0);
 
   /// What the configuration files define, instead of what they did before.
-  status set_definitions(std::vector<model::service_definition> services,
-                         std::vector<model::check_definition> checks);
+  /// Returns warnings about the definitions that are not in effect.
+  std::vector<std::string>
+  set_definitions(std::vector<model::service_definition> services,
+                  std::vector<model::check_definition> checks);
   void set_node(const model::node& node);
   void discard_outputs(bool discards) { local_.discards_output = discards; }
   /// The settings of a proxy with central defaults. True if they are new.
@@ -255,6 +257,8 @@ private:
   void settle(waiter whose, const std::string& fault = {});
   void settle(const std::vector<waiter>& all);
   void follow(const model::probe_changes& changes);
+  void follow_copies(const model::probe_changes& changes,
+                     const std::string& claimant, waiter whose);
   void note_move(const model::service& next);
 
   // syncing.cpp
@@ -276,6 +280,7 @@ private:
   void send_service(task work);
   void send_check(task work);
   void send_removal(task work);
+  bool release_moved_check(const sent_command& denied);
   std::uint64_t propose(proposal what, sent_command sent);
   model::catalog_register for_own_node() const;
 
@@ -388,6 +393,9 @@ private:
   std::set<std::string> failed_node_checks_;
   /// The services that the catalog may have at a former endpoint.
   std::set<std::string> moved_services_;
+  /// The checks that the catalog has for another service, and whether their
+  /// removal was tried since the last comparison.
+  std::map<std::string, bool> moved_checks_;
 
   model::saved_results results_;
   bool has_unsaved_results_ = false;

@@ -136,9 +136,7 @@ std::string core::restore_service(const model::service_definition& definition,
   auto added = local_.add_service(definition, false, false);
   if (!added)
     return added.failure().text;
-  PRAETOR_ASSERT(added->start.size() == definition.checks.size());
-  changes.start.insert(changes.start.end(), added->start.begin(),
-                       added->start.end());
+  changes.append(*added);
   return {};
 }
 
@@ -146,7 +144,7 @@ std::string core::restore_check(const model::kept_check& kept,
                                 const kept_rules& rules, std::uint64_t wall_ms,
                                 model::probe_changes& changes) {
   auto& id = kept.definition.id;
-  if (local_.checks.contains(id))
+  if (local_.find_check(kept.definition.service_id, id))
     return "a configuration file now defines the same ID";
   if (id.empty())
     return "the definition has no ID";
@@ -167,7 +165,7 @@ std::string core::restore_check(const model::kept_check& kept,
   local_.set_status(id, told ? kept.status : model::check_status::critical,
                     told ? kept.output : "");
   local_.checks.at(id).has_result = told;
-  changes.start.push_back(id);
+  changes.append(*added);
   return {};
 }
 

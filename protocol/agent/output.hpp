@@ -44,6 +44,9 @@ struct file_change {
   friend bool operator==(const file_change&, const file_change&) = default;
 };
 
+/// The `text` of the proposal that registers the node itself.
+inline constexpr const char* node_sync_text = "node info";
+
 /// A command for the servers, on behalf of that token. The shell calls
 /// `core::on_outcome` with the number when it was applied, refused or lost.
 struct proposal {

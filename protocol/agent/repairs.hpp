@@ -31,6 +31,8 @@ struct repairs {
   std::vector<std::string> failing_node_checks = {};
   /// The services that the catalog has with another name, address or port.
   std::vector<std::string> moved_services = {};
+  /// The checks that the catalog has for another service, or for the node.
+  std::vector<std::string> moved_checks = {};
 
   friend bool operator==(const repairs&, const repairs&) = default;
 };

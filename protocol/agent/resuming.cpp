@@ -51,7 +51,8 @@ void core::review_result(const std::string& id) {
   auto check = local_.checks.find(id);
   const bool exists = check != local_.checks.end();
   if (saved == results_.by_check.end()) {
-    if (exists && has_registered_status(check->second))
+    if (exists &&
+        (check->second.has_result || has_registered_status(check->second)))
       record_result(check->second);
     return;
   }

@@ -102,6 +102,12 @@ void core::on_catalog(const repairs& wrong, instant now) {
   tell_again(are_outputs_due ? wrong.outputs : first_outputs, wrong.services);
   for (auto& id : wrong.unknown_services)
     tell(task_kind::service_removal, id, 0, tokens_.user);
+  // A renamed check stays until its successor has had the time to arrive.
+  const auto moved_before = std::exchange(moved_checks_, {});
+  for (const auto& id : wrong.moved_checks)
+    moved_checks_[id] = false;
+  if (moved_before.empty() && !moved_checks_.empty())
+    return verify_later(1);
   for (auto& id : wrong.unknown_checks)
     tell(task_kind::check_removal, id, 0, tokens_.user);
 }
@@ -138,7 +144,7 @@ void core::send_node() {
   if (node_ == progress::under_way)
     return;
   node_ = progress::under_way;
-  node_command_ = propose({0, for_own_node(), tokens_.own, "node info"}, {});
+  node_command_ = propose({0, for_own_node(), tokens_.own, node_sync_text}, {});
 }
 
 void core::send_due() {
@@ -336,10 +342,28 @@ void core::send_removal(task work) {
               propose(std::move(removal), std::move(sent)));
 }
 
+// A service's token cannot take a check ID from another service in the catalog.
+// So the agent's token removes that record, and the command is sent again.
+bool core::release_moved_check(const sent_command& denied) {
+  for (const auto& id : denied.checks) {
+    auto moved = moved_checks_.find(id);
+    if (moved == moved_checks_.end() || std::exchange(moved->second, true))
+      continue;
+    send_removal({task_kind::check_removal, id, tokens_.own, {}, {}});
+    auto retry = denied.tasks.front();
+    retry.waiters.clear();
+    defer(std::move(retry), out_.proposals.back().number);
+    return true;
+  }
+  return false;
+}
+
 // A dead instance must leave discovery even if its token was deleted, and
 // return when it recovers. The agent's token may report both on its node.
 void core::on_denial(std::uint64_t number) {
   auto& denied = sent_.at(number);
+  if (release_moved_check(denied))
+    return;
   for (const auto& id : denied.checks) {
     auto found = local_.checks.find(id);
     if (found == local_.checks.end() ||

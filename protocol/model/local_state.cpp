@@ -2,6 +2,7 @@
 
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/later_json.hpp"
+#include "protocol/model/local_definitions.hpp"
 #include "protocol/model/local_tags.hpp"
 #include "protocol/model/query.hpp"
 
@@ -29,18 +30,6 @@ error limit_error(const char* what, std::size_t most) {
   return fail(errc::unavailable, std::string("this agent already has ") +
                                      std::to_string(most) + " " + what +
                                      ", which is the limit");
-}
-
-// Fills in what the definitions of a service's checks leave out.
-void fill_checks(service_definition& definition) {
-  auto& id = definition.service.id;
-  for (std::size_t i = 0; i < definition.checks.size(); ++i) {
-    auto& check = definition.checks[i];
-    check.service_id = id;
-    check.id = check_id_of(definition, i);
-    if (check.name.empty())
-      check.name = "Service '" + definition.service.name + "' check";
-  }
 }
 
 check make_record(const check_definition& definition, const std::string& node,
@@ -74,6 +63,14 @@ bool continues_check(const check_definition& next, const local_check& old) {
           old.definition.kind() == kind_of(next));
 }
 
+// Whether the API corrects the owner of a check, as opposed to reusing its ID.
+bool moves_check(check_definition next, const local_check& old) {
+  next.service_id = old.record.service_id;
+  return !old.from_files &&
+         (next.service_id.empty() ||
+          is_same_check(packed_definition(next), old.definition));
+}
+
 // The records of the ids that the list has under that name.
 template <class Record>
 std::vector<const Record*>
@@ -87,6 +84,11 @@ listed(const std::set<std::pair<std::string, std::string>>& list,
 }
 
 } // namespace
+
+void probe_changes::append(const probe_changes& more) {
+  start.insert(start.end(), more.start.begin(), more.start.end());
+  stop.insert(stop.end(), more.stop.begin(), more.stop.end());
+}
 
 std::string joined_faults(const std::vector<std::string>& faults) {
   std::string text = std::to_string(faults.size()) +
@@ -211,6 +213,8 @@ void local_state::put_check(const check_definition& definition,
     erase_check(definition.id);
   }
   changes.start.push_back(definition.id);
+  if (declared_check_id(definition.id) != definition.id)
+    copied_checks.insert(definition.id);
   checks_by_service_.emplace(made.record.service_id, definition.id);
   if (made.definition.kind() == "alias") {
     aliases.insert(definition.id);
@@ -253,6 +257,7 @@ bool local_state::erase_check(const std::string& id) {
     return false;
   auto owner = found->second.record.service_id;
   checks_by_service_.erase({owner, id});
+  copied_checks.erase(id);
   if (aliases.erase(id) > 0) {
     aliases_by_target_.erase(
         {found->second.definition.open().alias_service, id});
@@ -288,7 +293,7 @@ result<probe_changes> local_state::add_service(service_definition definition,
   fill_checks(definition);
   auto added =
       std::count_if(definition.checks.begin(), definition.checks.end(),
-                    [&](auto& check) { return !checks.contains(check.id); });
+                    [&](auto& check) { return !find_check(id, check.id); });
   if (checks.size() + static_cast<std::size_t>(added) > local_checks_max)
     return limit_error("checks", local_checks_max);
   if (auto ok = check_tag_limit(id, definition.checks, replace_checks); !ok)
@@ -296,17 +301,15 @@ result<probe_changes> local_state::add_service(service_definition definition,
   probe_changes changes;
   std::vector<std::string> kept;
   for (auto& check : definition.checks) {
+    check.id = claim_check_id(check, from_files, changes);
     kept.push_back(check.id);
     put_check(check, &definition.service, from_files, changes);
   }
-  // A reload leaves what the API has added to a service of a file, such as
-  // maintenance mode.
-  bool is_reload =
-      from_files && services.contains(id) && services.at(id).from_files;
+  const bool keeps_file_checks = detached_checks.contains(id);
   if (replace_checks)
     for (auto* old : checks_of(id))
       if (auto check_id = old->record.id;
-          (old->from_files || !is_reload) &&
+          (!old->from_files || !keeps_file_checks) &&
           std::ranges::find(kept, check_id) == kept.end())
         remove_check(check_id, changes);
   if (!from_files)
@@ -327,6 +330,7 @@ result<probe_changes> local_state::add_service(service_definition definition,
   entry = {std::move(definition), from_files};
   if (!tag_checks_by_service_.empty())
     retag(id);
+  attach_file_checks(id, changes);
   return changes;
 }
 
@@ -358,15 +362,22 @@ result<probe_changes> local_state::add_check(check_definition definition,
                   "ServiceID \"" + definition.service_id + "\" does not exist");
     owner = &found->second.definition.service;
   }
-  if (!checks.contains(definition.id) && checks.size() >= local_checks_max)
+  if (!find_check(definition.service_id, definition.id) &&
+      checks.size() >= local_checks_max)
     return limit_error("checks", local_checks_max);
   if (auto ok = check_tag_limit(definition.service_id, {&definition, 1}, false);
       !ok)
     return ok.failure();
   probe_changes changes;
-  // `put_check` has the rules for tag checks.
   if (auto old = checks.find(definition.id);
-      old != checks.end() && definition.tags_when_passing.empty() &&
+      from_files || old == checks.end() ||
+      find_check(definition.service_id, definition.id) ||
+      !moves_check(definition, old->second))
+    definition.id = claim_check_id(definition, from_files, changes);
+  // `put_check` has the rules for tag checks, and for reloads.
+  if (auto old = checks.find(definition.id);
+      old != checks.end() && !from_files &&
+      definition.tags_when_passing.empty() &&
       !continues_check(definition, old->second))
     erase_check(definition.id);
   put_check(definition, owner, from_files, changes);
@@ -422,58 +433,6 @@ local_state::checks_around(const std::set<std::string>& ids) const {
 std::vector<const local_service*>
 local_state::instances_of(const std::string& name) const {
   return listed(services_by_name_, name, services);
-}
-
-result<probe_changes>
-local_state::set_definitions(std::vector<service_definition> wanted_services,
-                             std::vector<check_definition> wanted_checks) {
-  auto before = *this;
-  probe_changes changes;
-  auto add = [&](result<probe_changes> more) -> status {
-    if (!more) {
-      *this = before;
-      return more.failure();
-    }
-    changes.start.insert(changes.start.end(), more->start.begin(),
-                         more->start.end());
-    changes.stop.insert(changes.stop.end(), more->stop.begin(),
-                        more->stop.end());
-    return {};
-  };
-  std::set<std::string> named;
-  for (auto& one : wanted_services)
-    named.insert(one.service.id.empty() ? one.service.name : one.service.id);
-  std::vector<std::string> gone;
-  for (auto& [id, one] : services)
-    if (one.from_files && !named.contains(id))
-      gone.push_back(id);
-  for (auto& id : gone)
-    remove_service(id, changes);
-  named.clear();
-  for (auto& one : wanted_checks)
-    named.insert(one.id.empty() ? one.name : one.id);
-  gone.clear();
-  for (auto& [id, one] : checks)
-    if (one.from_files && one.record.service_id.empty() && !named.contains(id))
-      gone.push_back(id);
-  for (auto& id : gone)
-    remove_check(id, changes);
-  for (auto& one : wanted_services)
-    if (auto ok = add(add_service(std::move(one), true, true)); !ok)
-      return ok.failure();
-  for (auto& one : wanted_checks) {
-    auto id = one.id.empty() ? one.name : one.id;
-    if (auto ok = add(add_check(std::move(one), true)); !ok)
-      return ok.failure();
-    // Registering its service again has removed the check from `checks`.
-    if (auto old = before.checks.find(id); old != before.checks.end()) {
-      auto resumed = checks.at(id);
-      resumed.inherit_result(old->second);
-      set_status(id, resumed.own_status(), resumed.own_output());
-      checks.at(id).has_result = resumed.has_result;
-    }
-  }
-  return changes;
 }
 
 check_definition maintenance_check(const std::string& service_id,

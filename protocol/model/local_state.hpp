@@ -63,6 +63,8 @@ bool is_same_check(const packed_definition& first,
 struct probe_changes {
   std::vector<std::string> start; // check ids: new or changed
   std::vector<std::string> stop;  // check ids: gone
+
+  void append(const probe_changes& more);
 };
 
 struct local_state {
@@ -87,6 +89,11 @@ struct local_state {
   /// The former `check_tags` of services whose tags may have changed, by ID.
   /// The agent's core removes the entries when it updates the catalog.
   std::map<std::string, check_tag_map> retagged;
+  /// The IDs of the checks that have yielded theirs; see local_definitions.hpp.
+  std::set<std::string> copied_checks;
+  /// By service ID: the checks that files define for a service that they do not
+  /// define. They run whenever the API has registered that service.
+  std::map<std::string, std::vector<check_definition>> detached_checks;
 
   /// Adds or replaces a service with the checks that came with it. Its other
   /// checks stay, unless `replace_checks`. A check that is registered again
@@ -98,6 +105,7 @@ struct local_state {
 
   /// A check that is registered again keeps its status, unless the definition
   /// has changed and names a status, another service or another kind of probe.
+  /// Its ID is the last of those that start.
   result<probe_changes> add_check(check_definition definition, bool from_files);
   bool remove_check(const std::string& id, probe_changes& changes);
 
@@ -105,12 +113,15 @@ struct local_state {
   bool set_status(const std::string& id, const std::string& status,
                   const std::string& output);
 
-  /// Replaces everything that came from files by these definitions. After an
-  /// error nothing has changed.
-  result<probe_changes>
-  set_definitions(std::vector<service_definition> services,
-                  std::vector<check_definition> checks);
+  /// Replaces everything that came from files by these definitions. One that
+  /// cannot be used adds a line to `warnings`, and affects no other.
+  probe_changes set_definitions(std::vector<service_definition> wanted_services,
+                                std::vector<check_definition> wanted_checks,
+                                std::vector<std::string>& warnings);
 
+  /// The check that the service has registered with this ID, or null.
+  const local_check* find_check(const std::string& service_id,
+                                const std::string& id) const;
   /// Sorted by id, as the next two are. Those of the node have no service.
   std::vector<const local_check*> checks_of(const std::string& service) const;
   /// The checks of these services and of the node.
@@ -128,6 +139,15 @@ private:
   void drop_echoed_tags(service& instance) const;
   /// Updates the tags of the service and its sidecar from the tag checks.
   void retag(const std::string& service_id);
+
+  // local_definitions.cpp
+  /// Returns the ID under which the check runs, which no other service has now.
+  std::string claim_check_id(const check_definition& definition,
+                             bool from_files, probe_changes& changes);
+  void rename_check(const std::string& id, const std::string& new_id,
+                    probe_changes& changes);
+  void attach_file_checks(const std::string& service_id,
+                          probe_changes& changes);
 
   void put_check(const check_definition& definition, const service* owner,
                  bool from_files, probe_changes& changes);

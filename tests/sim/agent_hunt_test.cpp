@@ -101,7 +101,7 @@ private:
     looks_.clear();
     requests_.clear();
     is_compared_ = false;
-    if (!core_.set_definitions(configured_, {}))
+    if (!core_.set_definitions(configured_, {}).empty())
       break_promise("the configuration is refused");
     model::kept_local kept;
     kept.unsynced_tags = unsynced_tags_;
@@ -291,7 +291,7 @@ private:
     // A service that was defined here before goes, or is the programs' again.
     promises_.clear();
     latest_.clear();
-    if (!core_.set_definitions(configured_, {}))
+    if (!core_.set_definitions(configured_, {}).empty())
       break_promise("the configuration is refused");
     core_.compare();
   }

@@ -59,6 +59,9 @@ agent::repairs repairs_of(const model::local_state& local,
       found.failing_node_checks.push_back(id);
     if (known && is_same(one.record, *known))
       continue;
+    if (known && known->service_id != one.record.service_id &&
+        id != alive_check)
+      found.moved_checks.push_back(id);
     auto shown = one.record;
     if (known)
       shown.output = known->output;

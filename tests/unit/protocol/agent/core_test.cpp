@@ -313,7 +313,7 @@ TEST_CASE_FIXTURE(kept_fixture, "what cannot be taken up loses its file") {
   keep("defined", "passing");
   saved.checks.push_back({ttl("orphan"), "ttl", "", ""});
   saved.checks.back().definition.service_id = "gone";
-  REQUIRE(own.set_definitions({}, {ttl("defined")}));
+  REQUIRE(own.set_definitions({}, {ttl("defined")}).empty());
   own.take_output();
   auto strict = all_fine();
   strict.check_fault = [](auto& one) {

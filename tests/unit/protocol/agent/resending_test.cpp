@@ -193,11 +193,11 @@ TEST_CASE_FIXTURE(synced_host, "the former role needs a second comparison") {
 
 TEST_CASE_FIXTURE(synced_host, "a reload sends only the tags that it edits") {
   for (int reload = 0; reload < 2; ++reload) {
-    REQUIRE(agent.set_definitions({database("primary")}, {}));
+    REQUIRE(agent.set_definitions({database("primary")}, {}).empty());
     read_role("external");
     CHECK(tags() == strings{"external"});
   }
-  REQUIRE(agent.set_definitions({database("replica")}, {}));
+  REQUIRE(agent.set_definitions({database("replica")}, {}).empty());
   read_role("external");
   CHECK(sent_tags() == strings{"replica"});
 }

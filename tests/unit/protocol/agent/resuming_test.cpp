@@ -43,7 +43,7 @@ struct restarted {
                      std::optional<model::saved_results> results = {})
       : agent(rules()) {
     agent.set_tokens({"user", "agent"});
-    REQUIRE(agent.set_definitions({web(std::move(checks))}, {}));
+    REQUIRE(agent.set_definitions({web(std::move(checks))}, {}).empty());
     model::kept_local saved{.has_run_recently = has_run_recently,
                             .results = std::move(results)};
     saved.expiries.by_check = {{"unexpired", 2000}, {"expired", 500}};
@@ -263,7 +263,7 @@ TEST_CASE("the agent's token lets no former address pass") {
   SUBCASE("after a reload") {
     auto moved = web({probe("a")});
     moved.service.address = "127.0.0.2";
-    REQUIRE(host.agent.set_definitions({moved}, {}));
+    REQUIRE(host.agent.set_definitions({moved}, {}).empty());
   }
   SUBCASE("after a restart") {
     host.agent.on_catalog({.moved_services = {"web"}}, {});

@@ -135,14 +135,14 @@ TEST_CASE("a reload retains a tag unless its check has changed") {
   auto agent = started();
   auto check = role();
   check.status = "passing";
-  REQUIRE(agent.set_definitions({db({})}, {check}));
+  REQUIRE(agent.set_definitions({db({})}, {check}).empty());
   CHECK(tags_of(agent) == tag_list{"eu"});
   report(agent, "passing");
-  REQUIRE(agent.set_definitions({db({})}, {check}));
-  REQUIRE(agent.set_definitions({db({check})}, {}));
+  REQUIRE(agent.set_definitions({db({})}, {check}).empty());
+  REQUIRE(agent.set_definitions({db({check})}, {}).empty());
   CHECK(settle(agent).proposals.empty());
   check.tags_when_passing = {"replica"};
-  REQUIRE(agent.set_definitions({db({check})}, {}));
+  REQUIRE(agent.set_definitions({db({check})}, {}).empty());
   CHECK(tags_of(agent) == tag_list{"eu"});
 }
 

@@ -55,9 +55,11 @@ probe_changes add(local_state& to, check_definition definition) {
 
 probe_changes define(local_state& to, std::vector<service_definition> services,
                      std::vector<check_definition> checks = {}) {
-  auto done = to.set_definitions(std::move(services), std::move(checks));
-  REQUIRE(done);
-  return *done;
+  texts warnings;
+  auto changes =
+      to.set_definitions(std::move(services), std::move(checks), warnings);
+  CHECK(warnings.empty());
+  return changes;
 }
 
 // The tagged addresses that the agent adds to a service with this address.
@@ -370,18 +372,6 @@ TEST_CASE("a reload retains the separate checks of a configured service") {
   CHECK(state.checks.at("f").record.status == "passing");
 }
 
-TEST_CASE("a fault in the definitions refuses all of them") {
-  local_state state("n1");
-  define(state, {service_named("a")}, {ttl_check("c", "c")});
-  auto orphan = ttl_check("o", "o");
-  orphan.service_id = "nobody";
-  auto refused = state.set_definitions({service_named("b")}, {orphan});
-  REQUIRE_FALSE(refused);
-  CHECK(refused.failure().code == errc::not_found);
-  CHECK(service_ids(state) == texts{"a"});
-  CHECK(check_ids(state) == texts{"c"});
-}
-
 TEST_CASE("instances and checks are found after they changed name or owner") {
   local_state state;
   auto service = service_named("web", {ttl_check("c", "c")});
@@ -397,7 +387,7 @@ TEST_CASE("instances and checks are found after they changed name or owner") {
   CHECK(state.instances_of("api").size() == 1);
   add(state, service_named("db", {ttl_check("c", "c")}));
   REQUIRE(state.add_check(ttl_check("d", "of the node"), false));
-  CHECK(state.checks_of("one").empty());
+  CHECK(state.checks_of("one").at(0)->record.id == "c:copy-for:one");
   auto around = state.checks_around({"db"});
   REQUIRE(around.size() == 2);
   CHECK(around[0]->record.id == "c");
@@ -452,8 +442,10 @@ TEST_CASE("a check with a program needs the permit for its origin") {
         auto service = service_named("web", {definition});
         CHECK(state.add_check(definition, false).has_value() == for_api);
         CHECK(state.add_service(service, false, false).has_value() == for_api);
-        CHECK(state.set_definitions({service}, {}).has_value() == for_files);
-        CHECK(state.set_definitions({}, {definition}).has_value() == for_files);
+        texts warnings;
+        state.set_definitions({service}, {}, warnings);
+        state.set_definitions({}, {definition}, warnings);
+        CHECK(warnings.size() == (for_files ? 0 : 2));
         CHECK(state.checks.empty() == (!for_files && !for_api));
       }
 }

@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""Definitions that are wrong only as a set, or that the servers refuse."""
+
+import json
+
+from node import Node, check, contains, equal, main, run, test, until
+
+ROOT = {"X-Consul-Token": "root"}
+ACL = {"enabled": True, "default_policy": "deny"}
+REGISTER = "/v1/agent/service/register"
+
+
+def new_token(server, **fields):
+    return server.put("/v1/acl/token", fields, headers=ROOT).json()
+
+
+def service_token(server, name):
+    return new_token(server, ServiceIdentities=[{"ServiceName": name}])
+
+
+def secure_pair(binary, home):
+    server = Node(
+        binary,
+        config={"acl": {**ACL, "tokens": {"initial_management": "root"}}},
+    ).start()
+    token = new_token(
+        server, NodeIdentities=[{"NodeName": "c", "Datacenter": "dc1"}]
+    )["SecretID"]
+    client = Node(
+        binary,
+        "-node=c",
+        f"-retry-join={server.address}",
+        config={"acl": {**ACL, "tokens": {"agent": token}}},
+        data_dir=home,
+    ).start()
+    return server, client
+
+
+def until_checks(server, expected):
+    until(
+        f"the catalog has {expected}",
+        lambda: (
+            expected
+            == {
+                entry["CheckID"]: (entry["ServiceID"], entry["Status"])
+                for entry in server.get("/v1/health/state/any", headers=ROOT)
+                if entry["ServiceID"]
+            }
+        ),
+    )
+
+
+def reload(node):
+    return node.cli("reload", "-token=root").ok().err
+
+
+def lone_server(binary, home):
+    return Node(
+        binary,
+        "-server",
+        "-bootstrap",
+        config={"node_name": "s"},
+        data_dir=home / "data",
+    ).start()
+
+
+@test("validate, a reload and a start warn alike, and apply the rest")
+def same_warnings(binary, home):
+    definitions = {
+        "services": [{"name": "shop", "id": "shop-1"}, {"name": "a.b"}],
+        "checks": [{"name": "alive", "service_id": "shop", "ttl": "1h"}],
+    }
+    file = home / "all.json"
+    file.write_text(json.dumps({"data_dir": str(home), **definitions}))
+    warnings = run(binary, "validate", file, "-bind=127.0.0.1").ok().err
+    contains(warnings, 'an ID such as "shop-1"')
+    contains(warnings, '"a.b" will not be discoverable via DNS')
+    node = lone_server(binary, home)
+    node.define("all", definitions)
+    until("the same warnings", lambda: reload(node) == warnings)
+    node.restart()
+    equal(sorted(node.get("/v1/agent/services")), ["a.b", "shop-1"])
+    until("a finding", lambda: '"alive" does not run' in node.cli("doctor").out)
+    node.put(REGISTER, {"Name": "shop"})
+    node.put("/v1/agent/check/pass/alive")
+    node.restart().until_check("alive", "passing")
+    check("does not run" not in node.cli("doctor").out, "the finding is gone")
+
+
+@test("a reload names the services that the servers deny")
+def denials(binary, home):
+    server, client = secure_pair(binary, home)
+    web = {"name": "web", "token": service_token(server, "web")["SecretID"]}
+    client.define("all", {"services": [web, {"name": "db"}]})
+    until("a warning", lambda: "service=db; its definition" in reload(client))
+    client.define("all", {"services": [{"name": f"s{i}"} for i in range(40)]})
+    until("a short list", lambda: "the agent's log has" in reload(client))
+    client.define("all", {"services": [{**web, "port": 81}]})
+    until("no warning", lambda: reload(client) == "")
+    equal(
+        server.get("/v1/catalog/service/web", headers=ROOT)[0]["ServicePort"],
+        81,
+    )
+    server.kill()
+    until("a warning", lambda: "no server has confirmed" in reload(client))
+
+
+@test("services with their own tokens can share a check ID, and hand it over")
+def shared_id(binary, home):
+    server, client = secure_pair(binary, home)
+    mail, shop = (
+        {
+            "name": name,
+            "check": {"id": "up", "ttl": "1h"},
+            "token": service_token(server, name)["SecretID"],
+        }
+        for name in ("mail", "shop")
+    )
+    client.define("all", {"services": [mail]})
+    reload(client)
+    client.put(f"/v1/agent/check/pass/up?token={mail['token']}")
+    until_checks(server, {"up": ("mail", "passing")})
+    client.define("all", {"services": [mail, shop]})
+    contains(reload(client), '2 checks have the ID "up"')
+    until_checks(
+        server,
+        {"up:copy-for:mail": ("mail", "passing"), "up": ("shop", "critical")},
+    )
+    client.put(f"/v1/agent/check/warn/up?token={mail['token']}")
+    equal(client.http("PUT", "/v1/agent/check/pass/up").status, 403)
+    shop["check"]["id"] = "own"
+    client.define("all", {"services": [mail, shop]})
+    reload(client)
+    until_checks(
+        server, {"up": ("mail", "warning"), "own": ("shop", "critical")}
+    )
+
+
+@test("a registration takes no check from another service, and warns")
+def through_the_api(binary, home):
+    node = lone_server(binary, home)
+    ttl = {"CheckID": "up", "TTL": "1h"}
+    node.put(REGISTER, {"Name": "mail", "Check": ttl})
+    response = node.put(REGISTER, {"Name": "shop", "Check": ttl})
+    contains(response.headers["X-Praetor-Warning"], '"up" of service "mail"')
+    node.restart().put("/v1/agent/check/pass/up")
+    until_checks(
+        node,
+        {"up:copy-for:mail": ("mail", "passing"), "up": ("shop", "passing")},
+    )
+    contains(node.cli("services", "register", "-name=a.b").ok().err, "via DNS")
+    response = node.put(
+        "/v1/catalog/register",
+        {"Node": "n", "Address": "127.0.0.9", "Service": {"Service": "c.d"}},
+    )
+    contains(response.headers["X-Praetor-Warning"], "via DNS")
+
+
+@test("a service without a token follows the default token")
+def default_token(binary, home):
+    server, client = secure_pair(binary, home)
+    old, new = service_token(server, "web"), service_token(server, "web")
+    path = "/v1/agent/token/default"
+    client.put(path, {"Token": old["SecretID"]}, headers=ROOT)
+    client.put(REGISTER, {"Name": "web", "Check": {"TTL": "1h"}})
+    expected = {"service:web": ("web", "critical")}
+    until_checks(server, expected)
+    server.http(
+        "DELETE", f"/v1/acl/token/{old['AccessorID']}", headers=ROOT
+    ).ok()
+    server.put(
+        "/v1/catalog/deregister",
+        {"Node": "c", "ServiceID": "web"},
+        headers=ROOT,
+    )
+    client.put(path, {"Token": new["SecretID"]}, headers=ROOT)
+    until_checks(server, expected)
+
+
+if __name__ == "__main__":
+    main()
