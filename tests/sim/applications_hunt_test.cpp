@@ -29,15 +29,10 @@ caller_report sweep(std::size_t servers, std::uint64_t seeds) {
 }
 
 // These include the seeds that the mutants get, so only a mutant fails those.
-TEST_CASE("applications meet all known failures, and no others" *
+TEST_CASE("applications see no violation of an invariant" *
           doctest::skip(is_slow)) {
   constexpr std::uint64_t seeds = 3000;
   auto total = sweep(3, seeds);
-  // The rarest occur in one of 200 seeds, so a short sweep may miss them.
-  if (tests::sweep_size(seeds) == seeds)
-    for (const auto& failure : known_failures())
-      CHECK_MESSAGE(total.known.contains(std::string(failure.name)),
-                    "if it is fixed, remove ", std::string(failure.name));
   CHECK(total.with_dead_instance > span{});
   CHECK(total.without_healthy_instance > span{});
   CHECK(total.with_error > span{});
@@ -57,7 +52,6 @@ TEST_CASE("without events, no caller has a wrong second") {
   CHECK(callers.with_dead_instance + callers.without_healthy_instance +
             callers.with_error ==
         span{});
-  CHECK(callers.known.empty());
 }
 
 } // namespace applications_hunt_test

@@ -50,22 +50,13 @@ world_model::serving_addresses(const lookup& query) const {
   return addresses;
 }
 
-std::string_view world_model::obstacle_of(const instance_key& key) const {
-  const auto& host = hosts.at(key.first);
-  const bool needs_files =
-      processes.at(key).service == job || host.is_disk_full;
-  return host.has_bad_definition && needs_files ? "bad_definition" : "";
-}
-
 std::vector<finding> world_model::compare(const stored_data& data,
                                           const token_rights& rights) const {
   std::vector<finding> findings;
   for (const auto& entry : processes) {
     const auto& [key, running] = entry;
-    auto add = [&](const char* rule, std::string_view cause = {}) {
-      auto obstacle = obstacle_of(entry.first);
-      findings.push_back(
-          {rule, describe(entry.first), obstacle.empty() ? cause : obstacle});
+    auto add = [&](const char* rule) {
+      findings.push_back({rule, describe(entry.first)});
     };
     auto found = data.instances.find(key);
     const auto* listed =
@@ -91,7 +82,7 @@ std::vector<finding> world_model::compare(const stored_data& data,
   }
   if (auto counts = count_web(data); counts.passing > 0 && counts.held > 0)
     findings.push_back(
-        {"a floor holds dead instances beside healthy ones", web, {}, true});
+        {"a floor holds dead instances beside healthy ones", web, true});
   return findings;
 }
 

@@ -14,8 +14,6 @@ namespace praetor::actors::sim::apps {
 struct finding {
   std::string rule;
   std::string detail;
-  /// The known failure whose conditions it meets, if any.
-  std::string_view cause = {};
   /// The manual allows it for as long as a floor takes to decay.
   bool awaits_decay = false;
 };
@@ -55,8 +53,6 @@ struct world_model {
   /// Checks one change of the catalog that is not a restore.
   std::optional<finding> check_change(const stored_data& before,
                                       const stored_data& after) const;
-
-  std::string_view obstacle_of(const instance_key& key) const;
 };
 
 std::string describe(const instance_key& key);

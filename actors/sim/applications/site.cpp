@@ -18,16 +18,8 @@ std::string site::token_of(account holder) const {
 }
 
 void site::note(const char* invariant, const finding& wrong) {
-  auto text = fmt::format("{}: {}\n  {}", invariant, wrong.rule, wrong.detail);
-  if (std::ranges::count(known_failures(), wrong.cause, &known_failure::name) ==
-      0) {
-    cluster.checks().violate(text);
-    return;
-  }
-  report.known[std::string(wrong.cause)] = 1;
-  cluster.kept.line(now(), [&] {
-    return fmt::format("known failure {}: {}", wrong.cause, text);
-  });
+  cluster.checks().violate(
+      fmt::format("{}: {}\n  {}", invariant, wrong.rule, wrong.detail));
 }
 
 void site::restart_agent(std::size_t host, span delay) {

@@ -49,7 +49,7 @@ struct site {
   }
   /// As a store of secrets would give it: the latest one that exists.
   std::string token_of(account holder) const;
-  /// Fails the run, unless the finding's cause is a known failure.
+  /// Fails the run.
   void note(const char* invariant, const finding& wrong);
   /// Stops a client agent as a signal does, and starts it after the delay.
   void restart_agent(std::size_t host, span delay);

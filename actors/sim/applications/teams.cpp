@@ -328,23 +328,8 @@ std::vector<finding> teams::compare() const {
         !queue.front().target.starts_with("check/pass/service:db"))
       findings.push_back(
           {"an agent does not accept a request",
-           fmt::format("{} on node {}", queue.front().target, key.first),
-           key.second.empty() ? "" : site_.model.obstacle_of(key)});
+           fmt::format("{} on node {}", queue.front().target, key.first)});
   return findings;
-}
-
-void teams::repair() {
-  for (auto& [host, condition] : site_.model.hosts) {
-    if (!std::exchange(condition.has_bad_definition, false))
-      continue;
-    write_files(host);
-    for (const auto& key : instances_of(job))
-      if (key.first == host) {
-        auto& running = site_.model.processes.at(key);
-        running.has_always_passed = false;
-        set_health(key, running.is_healthy);
-      }
-  }
 }
 
 } // namespace praetor::actors::sim::apps

@@ -24,8 +24,6 @@ public:
   std::vector<storm_event> events();
   /// The requests that agents have not acknowledged yet.
   std::vector<finding> compare() const;
-  /// What operators do about the known failures.
-  void repair();
 
 private:
   struct agent_call {

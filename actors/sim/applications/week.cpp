@@ -19,12 +19,6 @@ constexpr span convergence_time_max = 3min;
 // A floor halves its failures each minute, from the third one.
 constexpr span decay_time_max = 7min;
 
-// A known failure of the catalog counts once it has outlasted an anti-entropy
-// run.
-bool is_lasting(const finding& wrong, span elapsed) {
-  return !wrong.cause.empty() && elapsed > 70s;
-}
-
 template <class Item>
 void append(std::vector<Item>& all, std::vector<Item> more) {
   std::ranges::move(more, std::back_inserter(all));
@@ -92,26 +86,18 @@ void week::parts::converge(span stable_time) {
   const auto began = where.now();
   auto last_wrong = began;
   span extension{};
-  span repaired_after{};
-  std::set<std::string_view> repaired;
   while (where.now() - last_wrong < stable_time && where.cluster.run_for(1s)) {
     const auto findings = compare();
     const auto elapsed = where.now() - began;
     // A watcher whose index is from lost servers waits for its timeout.
     const auto limit =
         convergence_time_max + (where.past.lost_index > 0 ? long_wait : 0s);
-    for (auto wrong : findings) {
+    for (const auto& wrong : findings) {
       last_wrong = where.now();
-      if (wrong.awaits_decay && elapsed < decay_time_max + repaired_after) {
+      if (wrong.awaits_decay && elapsed < decay_time_max) {
         // Callers then have their usual time to follow the last release.
         extension = elapsed;
-      } else if (is_lasting(wrong, elapsed) && admin.is_idle() &&
-                 repaired.insert(wrong.cause).second) {
-        where.note("convergence", wrong);
-        services.repair();
-        extension = repaired_after = elapsed;
       } else if (elapsed > limit + extension) {
-        wrong.cause = {};
         where.note("convergence", wrong);
       }
     }
