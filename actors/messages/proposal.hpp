@@ -59,15 +59,17 @@ struct proposal {
   /// large command for the storage quota.
   std::optional<storage::growth> growth = {};
   bool has_growing_output = false; // of a check
+  bool is_forwarded = false;       // it has arrived from another node
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, proposal& x) {
   auto& [data, needs_leader_check, followed, credentials, growth,
-         has_growing_output] = x;
+         has_growing_output, is_forwarded] = x;
   if constexpr (Inspector::writes_state) {
     auto received = std::make_shared<std::string>();
     data.bytes_ = received;
+    is_forwarded = true;
     return f(*received);
   } else {
     static const std::string none;

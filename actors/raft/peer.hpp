@@ -75,6 +75,9 @@ using outcome_promise = caf::typed_response_promise<model::outcome>;
 struct proposer {
   term in_term;
   outcome_promise promise;
+  /// Set for a forwarded write, which the leader times for its sender.
+  const char* timer = nullptr;
+  instant appended_at{};
 };
 
 /// Handles to one of the other servers, one for each lane.

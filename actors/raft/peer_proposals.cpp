@@ -9,6 +9,7 @@
 #include "actors/writes/admit.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/errors.hpp"
+#include "protocol/model/command_traits.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -101,6 +102,10 @@ void append(raft_peer_ptr self, const proposal& given,
   if (!is_new)
     refuse(slot->second.promise, leadership_lost());
   slot->second = {state.core->current_term(), std::move(promise)};
+  if (given.is_forwarded) {
+    slot->second.timer = traits_of(model::command_kind(*bytes)).request_timer;
+    slot->second.appended_at = state.time->now();
+  }
   follow(self, *index, given);
   flush_soon(self);
 }
@@ -159,6 +164,8 @@ void append_or_defer(raft_peer_ptr self, const proposal& given,
 
 outcome_promise propose(raft_peer_ptr self, const proposal& given) {
   auto promise = self->make_response_promise<model::outcome>();
+  if (given.is_forwarded && metrics_of(self->state))
+    self->state.measured->count(request_counter::rpc);
   append_or_defer(self, given, promise);
   return promise;
 }
@@ -188,6 +195,10 @@ void answer_proposers(raft_peer_ptr self, const applied& done) {
     auto found = proposers.find(index);
     if (found == proposers.end())
       continue;
+    if (const auto& write = found->second; write.timer != nullptr) {
+      const auto now = self->state.time->now();
+      self->state.measured->time(write.timer, now - write.appended_at, now);
+    }
     found->second.promise.deliver(outcome);
     proposers.erase(found);
   }

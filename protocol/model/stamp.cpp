@@ -129,16 +129,21 @@ unstamped(const std::shared_ptr<const std::string>& command) {
               : command;
 }
 
-bool is_slow_to_decode(std::string_view entry) {
-  constexpr std::size_t quick_bytes_max = std::size_t{64} << 10U;
-  if (entry.size() <= quick_bytes_max)
-    return false;
+command command_kind(std::string_view entry) {
   // Decoding only the tag fails, but selects the alternative.
   logged_command head;
   if (take_stamp(entry, {}, head.when))
     (void)decode_command(entry.substr(0, 1), head.what);
-  return !std::holds_alternative<kv_operation>(head.what) &&
-         !std::holds_alternative<restore_part>(head.what);
+  return std::move(head.what);
+}
+
+bool is_slow_to_decode(std::string_view entry) {
+  constexpr std::size_t quick_bytes_max = std::size_t{64} << 10U;
+  if (entry.size() <= quick_bytes_max)
+    return false;
+  const auto kind = command_kind(entry);
+  return !std::holds_alternative<kv_operation>(kind) &&
+         !std::holds_alternative<restore_part>(kind);
 }
 
 result<logged_command> decode_logged(std::string_view entry,

@@ -26,6 +26,9 @@ struct author {
 };
 using author_ptr = std::shared_ptr<const author>;
 
+/// Stands for the owner of a client agent's host, who has no ACL token.
+inline constexpr const char* host_owner_accessor = "host-owner";
+
 /// The log and the history store the user, if any, after the accessor.
 std::string stored_accessor(const author& by);
 /// Returns the accessor and the user.
@@ -74,6 +77,8 @@ struct logged_command {
 /// to the `likely` one, it shares that.
 result<logged_command> decode_logged(std::string_view entry,
                                      const author_ptr& likely = {});
+/// An empty command of the same kind as the entry's, at a constant cost.
+command command_kind(std::string_view entry);
 /// Whether the entry may have too many fields to decode on the Raft thread.
 bool is_slow_to_decode(std::string_view entry);
 

@@ -94,6 +94,12 @@ def server_metrics(binary, home):
                  "client_api_success_catalog_services",
                  "client_rpc_error_catalog_register"):
         equal(metrics.get(name), 1, name)
+    for _ in range(20):
+        follower.put("/v1/kv/forwarded", "value", headers=ROOT)
+    check(scrape(leader)["rpc_request"] >= metrics["rpc_request"] + 20,
+          "forwarded writes are requests")
+    equal([scrape(node)["kvs_apply_count"] for node in (leader, follower)],
+          [23, 0])
     check(0 < metrics["host_memory_used"] < metrics["host_memory_total"],
           "the host's memory")
     await_positive(leader, """
