@@ -89,7 +89,8 @@ void call_agent(const open_request& to, const serving_parts& with,
   if (!with.agent)
     return to.answer(http::error_reply(
         400, "the agent endpoints are not available on this node"));
-  asked.by = author_of(to, with, asked.token);
+  if (asked.by.accessor != model::host_owner_accessor)
+    asked.by = author_of(to, with, asked.token);
   leave(to, with, tracing::part::agent);
   request(to.actor(), with.agent, at::call::value, std::move(asked))
       .then(if_awaited<http::rendered_ptr>(to, std::move(done)),
@@ -111,7 +112,8 @@ void wait_at_agent(const open_request& to, const serving_parts& with,
 
 // The servers do not know the owner's token, so maintenance reaches the catalog
 // with the token of the node, or with the one that registered the service.
-bool admit_owner_maintenance(const access_control& access,
+bool admit_owner_maintenance(const open_request& to,
+                             const access_control& access,
                              http::agent_action& action) {
   using namespace http::agent;
   const bool is_node = std::holds_alternative<node_maintenance>(action.request);
@@ -119,13 +121,15 @@ bool admit_owner_maintenance(const access_control& access,
       (!is_node &&
        !std::holds_alternative<service_maintenance>(action.request)))
     return false;
+  action.by = to.requester();
+  action.by.accessor = model::host_owner_accessor;
   action.token = is_node ? agent_secret(*access.own()) : "";
   return true;
 }
 
 void ask_agent_with_rights(const open_request& to, const serving_parts& with,
                            http::agent_action&& asked) {
-  if (!with.access || admit_owner_maintenance(*with.access, asked) ||
+  if (!with.access || admit_owner_maintenance(to, *with.access, asked) ||
       (std::holds_alternative<http::agent::order_step>(asked.request) &&
        is_trusted_agent(with, asked.token)))
     return ask_agent(to, with, std::move(asked));

@@ -1,6 +1,7 @@
 #include "http/cli/change_line.hpp"
 
 #include "http/cli/text.hpp"
+#include "protocol/model/stamp.hpp"
 
 #include <boost/json.hpp>
 
@@ -145,7 +146,8 @@ std::string change_author(const json::value& change) {
   const auto& by = member_of(change, "By");
   std::string out;
   if (auto token = text_of(by, "AccessorID"); !token.empty())
-    out = "token " + token;
+    out = token == model::host_owner_accessor ? "the host's owner"
+                                              : "token " + token;
   if (auto user = text_of(by, "User"); !user.empty())
     out = "user " + user + ", " + out;
   else if (auto description = text_of(by, "Description"); !description.empty())

@@ -80,7 +80,8 @@ export function change_words({ Kind, Before, After }) {
 export const author = ({ By }) => !By ? 'the servers' : [
   By.User ? `user ${By.User},`
     : By.Description ? `“${By.Description}”,`
-      : By.AccessorID && `token ${By.AccessorID.slice(0, 8)},`,
+      : By.AccessorID === 'host-owner' ? 'the host’s owner,'
+        : By.AccessorID && `token ${By.AccessorID.slice(0, 8)},`,
   By.Address ? `${By.Address} at` : 'the agent', By.Node].filter(Boolean).join(' ');
 
 // The address of the page that shows what changed, or nothing.

@@ -31,6 +31,10 @@ def commands(binary):
         until_passing(0)
         client.as_owner("maint", "-disable", *scope).ok()
         until_passing(1)
+    equal([change["By"]["AccessorID"] for change in
+           server.admin("GET", "/v1/changes?kind=check").ok().json()
+           if "_maintenance" in change["Name"]], ["host-owner"] * 4)
+    contains(server.as_owner("changes").ok().out, "the host's owner")
     contains(client.as_owner("members").ok().out, "s1")
     findings = client.as_owner("doctor").out
     contains(findings, "Run doctor on a server")
