@@ -76,7 +76,9 @@ public:
   // What is listed is looked through.
   status operator()(const http::agent::list_services&) const { return {}; }
   status operator()(const http::agent::list_checks&) const { return {}; }
-  status operator()(const http::agent::members&) const { return {}; }
+  status operator()(const http::agent::members& x) const {
+    return x.as_targets ? agent(access::read) : status();
+  }
   status operator()(const http::agent::list_events&) const { return {}; }
   status operator()(const http::agent::get_service& x) const {
     return read_service(x.id);

@@ -112,6 +112,10 @@ action agent_members(const call& c) {
                 "Network segments are not supported in this version of Consul");
 }
 
+action agent_metrics_targets(const call& c) {
+  return ask(c, agent::members{.as_targets = true});
+}
+
 action agent_version(const call& c) {
   std::string body;
   json_writer json(body, pretty(c));
@@ -387,6 +391,8 @@ constexpr auto agent_rows = std::to_array({
           {{"GET", "Read metrics", "object,text", "format", "", "415"}}),
     route("/v1/agent/metrics/stream", agent_metrics_stream, preset::agent_api,
           {{"GET", "Stream metrics every ten seconds", "object"}}),
+    route("/v1/agent/metrics/targets", agent_metrics_targets, preset::agent_api,
+          {{"GET", "List the agents as Prometheus targets", "array"}}),
     route("/v1/agent/monitor", agent_monitor, preset::agent_api,
           {{"GET", "Stream the agent's log", "text", "loglevel,logjson"}}),
     route("/v1/agent/reload", agent_reload, preset::agent_api,

@@ -30,6 +30,10 @@ def inherited(binary):
         scraper.request("GET", "/v1/agent/metrics?format=prometheus",
                         headers={"Authorization": f"Bearer {secret}"})
         contains(scraper.getresponse().read().decode(), "\nconsul_runtime_")
+    path = f"/v1/agent/metrics/targets?token={secret}"
+    equal(sorted((group["targets"][0], group["labels"]["instance"])
+                 for group in first.get(path)),
+          sorted(re.findall(r'targets: ."(.*)".\n.*instance: "(.*)"', text)))
     equal(first.http("GET", f"/v1/kv/a?token={secret}").status, 403)
 
 

@@ -143,14 +143,23 @@ def incidents(home):
         seconds=ANSWER_SECONDS).ok()
 
 
-@test("Prometheus scrapes every host with scrape-config", extended=True)
+@test("Prometheus finds a new host with scrape-config", extended=True)
 def enrolled_hosts(binary, home):
     tools = programs()
     server = Host(binary, "s1", "-enable-metrics").start()
+    server.add("s2", "server")
+    file = home / "prometheus.yml"
+    (home / "alerts.yml").write_text((FILES / "alerts.yml").read_text())
+    # Scripts append this line to the configuration that lists the hosts.
+    for text in (server.scrape_config(2, home / "ca.pem")
+                 + "rule_files: [alerts.yml]",
+                 server.as_owner("cluster", "scrape-config", "-discover",
+                                 f"-write-ca={home}/ca.pem").ok().out):
+        file.write_text("global: {scrape_interval: 2s}\n" + text.replace(
+            "- url:", "- refresh_interval: 1s\n        url:"))
+        contains(run(tools / "promtool", "check", "config", file).ok().out,
+                 "1 rule files found")
     server.add("web1")
-    (home / "prometheus.yml").write_text(
-        "global: {scrape_interval: 2s}\n"
-        + server.scrape_config(2, home / "ca.pem"))
     address = f"{random_address()}:{PORT}"
     with subprocess.Popen([tools / "prometheus", "--log.level=error",
                            "--config.file=prometheus.yml",
@@ -158,7 +167,7 @@ def enrolled_hosts(binary, home):
                            f"--web.listen-address={address}"],
                           cwd=home) as process:
         try:
-            until("two targets are up", lambda: "=> 2 " in run(
+            until("three targets are up", lambda: "=> 3 " in run(
                 tools / "promtool", "query", "instant", f"http://{address}",
                 "sum(up)").out, 60, 1)
         finally:

@@ -6,6 +6,7 @@
 #include "actors/gossip/service.hpp"
 #include "http/records/agent/list_filter.hpp"
 #include "http/records/agent/members.hpp"
+#include "protocol/health/wording.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -55,6 +56,20 @@ http::server_coordinates coordinates_by_datacenter(const gossip_members& pool) {
   return datacenters;
 }
 
+// Failed members stay, so that an alert can report them. A token that may read
+// an agent may also know its address.
+model::string_map scrape_targets(const gossip_members_ptr& pool,
+                                 const model::rights& rights, int port) {
+  model::string_map targets;
+  for (const auto& [name, member] : pool->members)
+    if (member.status != gossip::member_status::left &&
+        (!rights ||
+         rights->allows(model::resource::agent, name, model::access::read)))
+      targets[name] =
+          health::join_host_port(member.at.host, std::to_string(port));
+  return targets;
+}
+
 } // namespace
 
 model::member local_member(const agent_info& info, bool in_wan) {
@@ -80,9 +95,14 @@ void list_members(caf::scheduled_actor* self, const agent_context& context,
     return respond(
         http::render_members(members, call.request.filter, call.pretty));
   }
+  const auto& ports = context.config().ports;
+  const auto port = ports.https > 0 ? ports.https : ports.http;
   request(self, prober, at::read::value)
       .then(
-          [call, respond](const gossip_members_ptr& pool) {
+          [call, respond, port](const gossip_members_ptr& pool) {
+            if (call.request.as_targets)
+              return respond(http::render_scrape_targets(
+                  scrape_targets(pool, call.rights, port), call.pretty));
             http::acl_list_filter acls(call.rights, call.token);
             auto members = readable_members(*pool, acls);
             respond(acls.with_header(http::render_members(

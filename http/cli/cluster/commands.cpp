@@ -229,7 +229,8 @@ constexpr auto cluster_table = std::to_array<command>({
     {"cluster scrape-config", "Print a Prometheus configuration", "[options]",
      "Prints a scrape configuration with all enrolled hosts, the CA and a "
      "token that has only agent:read. The hosts need -enable-metrics.\nRun it "
-     "again after hosts or the CA have changed. The token stays the same.",
+     "again after hosts (with -discover, only servers) or the CA have changed. "
+     "The token stays the same.",
      connection::agent, cluster_scrape_config},
     {"cluster set-config", "Change the lifetime of certificates", "[options]",
      "Sets the lifetime of the certificates that enrolled hosts receive.",

@@ -18,6 +18,7 @@ namespace {
 constexpr const char* scrape_policy_name = "prometheus-scrape";
 constexpr const char* scrape_rules = R"(agent_prefix "" { policy = "read" })";
 constexpr const char* scrape_description = "Created by cluster scrape-config";
+constexpr const char* scrape_targets_path = "/v1/agent/metrics/targets";
 
 // All hosts are assumed to have the settings of the queried agent.
 result<std::string> find_scrape_port(const client::client& api) {
@@ -82,8 +83,12 @@ std::string yaml_string(const std::string& text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
 
-result<std::string> scrape_targets(call& c, const client::client& api,
-                                   const boost::json::value& cluster) {
+// HOST:PORT by node name.
+using scrape_hosts = std::map<std::string, std::string>;
+
+result<scrape_hosts> find_scrape_hosts(call& c, const client::client& api,
+                                       const boost::json::value& cluster,
+                                       bool only_servers) {
   auto port = find_scrape_port(api);
   auto nodes =
       port ? fetch(api, api.read("/v1/catalog/nodes")) : port.failure();
@@ -92,21 +97,39 @@ result<std::string> scrape_targets(call& c, const client::client& api,
   std::map<std::string, std::string> addresses;
   for (const auto& node : items_of(*nodes))
     addresses[text_of(node, "Node")] = text_of(node, "Address");
-  std::vector<std::string> targets;
+  scrape_hosts hosts;
   for (const auto& host : items_of(member_of(cluster, "Hosts"))) {
     auto name = text_of(host, "Node");
-    if (truth_of(host, "Revoked"))
+    if (truth_of(host, "Revoked") ||
+        (only_servers && text_of(host, "Role") != "server"))
       continue;
     if (!addresses.contains(name))
       c.warn("omitted " + printable(name) + ", which is not in the catalog");
     else
-      targets.push_back(
-          "\n      - targets: [" +
-          yaml_string(health::join_host_port(addresses[name], *port)) +
-          "]\n        labels: {instance: " + yaml_string(name) + "}");
+      hosts[name] = health::join_host_port(addresses[name], *port);
   }
+  return hosts;
+}
+
+std::string static_scrape_targets(const scrape_hosts& hosts) {
+  std::vector<std::string> targets;
+  for (const auto& [name, address] : hosts)
+    targets.push_back("      - targets: [" + yaml_string(address) +
+                      "]\n        labels: {instance: " + yaml_string(name) +
+                      "}\n");
   std::ranges::sort(targets);
-  return join_with(targets, "");
+  return "    static_configs:\n" + join_with(targets, "");
+}
+
+// Prometheus merges equal targets, so any one of the servers is enough.
+std::string discovered_scrape_targets(const scrape_hosts& servers) {
+  std::string text = "    http_sd_configs:\n";
+  for (const auto& [name, address] : servers)
+    text += "      - url: " +
+            yaml_string("https://" + address + scrape_targets_path) +
+            "\n        authorization: *praetor_token"
+            "\n        tls_config: *praetor_tls\n";
+  return text;
 }
 
 result<std::string> scrape_ca_setting(const boost::json::value& cluster,
@@ -131,29 +154,47 @@ int cluster_scrape_config(call& c) {
       "write-ca", ca_path,
       "File to write the CA to. Defaults to praetor-ca.pem. If it is empty, "
       "the CA is printed inline, which older releases of Prometheus reject.");
+  // Not the default, because scripts read the list of targets, and append their
+  // own rule_files, which Prometheus rejects as a repeated key.
+  bool discovers = false;
+  c.flags.boolean("discover", discovers,
+                  "Let Prometheus ask the servers for the current hosts, and "
+                  "load alerts.yml with rule_files.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
   auto cluster = call_cluster(*api, "GET", "");
   if (cluster && !truth_of(*cluster, "Enabled"))
     cluster = bad_input("the cluster was not set up with 'praetor cluster'");
-  auto targets =
-      cluster ? scrape_targets(c, *api, *cluster) : cluster.failure();
-  auto ca = targets ? scrape_ca_setting(*cluster, ca_path) : targets;
+  if (cluster && discovers)
+    if (auto listed = fetch(*api, {.path = scrape_targets_path}); !listed)
+      return c.refuse(
+          "Failed to list the targets (-discover needs 0.6.0 or later)",
+          listed);
+  auto hosts = cluster ? find_scrape_hosts(c, *api, *cluster, discovers)
+                       : cluster.failure();
+  auto ca = hosts ? scrape_ca_setting(*cluster, ca_path) : hosts.failure();
   auto token = ca ? ensure_scrape_token(*api) : ca;
   if (!token)
     return c.refuse("Failed to create the scrape configuration", token);
   if (!ca_path.empty())
     c.to.err << "Wrote " << ca_path << ". Copy it with the configuration.\n";
+  if (discovers)
+    c.to.out << "rule_files: [alerts.yml]\n";
+  else
+    c.to.err << "Pass -discover to follow new hosts, and to load the alerts "
+                "with rule_files.\n";
   c.to.out << "scrape_configs:\n"
               "  - job_name: praetor\n"
               "    scheme: https\n"
               "    metrics_path: /v1/agent/metrics\n"
               "    params: {format: [prometheus]}\n"
-              "    authorization:\n"
-           << "      credentials: " << yaml_string(*token) << '\n'
-           << "    tls_config:\n      " << *ca << '\n'
-           << "    static_configs:" << *targets << '\n';
+           << "    authorization:" << (discovers ? " &praetor_token" : "")
+           << "\n      credentials: " << yaml_string(*token)
+           << "\n    tls_config:" << (discovers ? " &praetor_tls" : "")
+           << "\n      " << *ca << '\n'
+           << (discovers ? discovered_scrape_targets(*hosts)
+                         : static_scrape_targets(*hosts));
   return 0;
 }
 

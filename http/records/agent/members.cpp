@@ -41,6 +41,27 @@ rendered_ptr render_members(const std::vector<model::member>& members,
   return json_reply(std::move(body), pretty);
 }
 
+rendered_ptr render_scrape_targets(const model::string_map& targets,
+                                   bool pretty) {
+  std::string body;
+  json_writer json(body, pretty);
+  json.begin_array();
+  for (const auto& [node, address] : targets) {
+    json.begin_object();
+    json.key("targets");
+    json.begin_array();
+    json.string(address);
+    json.end_array();
+    json.key("labels");
+    json.begin_object();
+    json.field("instance", node);
+    json.end_object();
+    json.end_object();
+  }
+  json.end_array();
+  return json_reply(std::move(body), pretty);
+}
+
 rendered_ptr render_server_coordinates(const server_coordinates& datacenters,
                                        bool pretty) {
   std::string body;

@@ -17,6 +17,10 @@ void write_serf_member(json_writer& json, const model::member& member);
 rendered_ptr render_members(const std::vector<model::member>& members,
                             const std::string& filter, bool pretty);
 
+/// GET /v1/agent/metrics/targets. `targets` has HOST:PORT by node name.
+rendered_ptr render_scrape_targets(const model::string_map& targets,
+                                   bool pretty);
+
 /// The network coordinates of servers, by datacenter.
 using server_coordinates =
     std::map<std::string, std::vector<model::node_coordinate>>;
