@@ -1,5 +1,6 @@
 #include "actors/agent/diagnostics/floor_check.hpp"
 
+#include "protocol/health/diagnosis.hpp"
 #include "storage/state/discovery/floors.hpp"
 
 #include <fmt/format.h>
@@ -18,7 +19,6 @@ constexpr job_kind health_floor_job{
 } // namespace
 
 void poll_floors(const shared_state& shared) {
-  constexpr std::size_t listed_max = 5;
   auto state = shared.state.newest();
   if (!state->floors || !shared.raft.is_leader()) {
     shared.jobs.forget(health_floor_job);
@@ -27,10 +27,6 @@ void poll_floors(const shared_state& shared) {
   auto services = state->floors->holding_services();
   std::vector<std::string> parts;
   for (const auto& name : services) {
-    if (parts.size() == listed_max) {
-      parts.push_back(fmt::format("and {} more", services.size() - listed_max));
-      break;
-    }
     auto floor = floor_of(*state, name);
     const bool has_instances = floor.instances.held > 0;
     const auto& counts = has_instances ? floor.instances : floor.proxies;
@@ -41,8 +37,7 @@ void poll_floors(const shared_state& shared) {
   if (parts.empty())
     shared.jobs.succeed(health_floor_job);
   else
-    shared.jobs.fail(health_floor_job,
-                     fmt::format("{}", fmt::join(parts, ", ")));
+    shared.jobs.fail(health_floor_job, health::listed(parts));
 }
 
 } // namespace praetor::actors
