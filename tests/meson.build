@@ -235,6 +235,7 @@ e2e_sanitized = ['churn_test', 'generated_input_test']
 e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3,
   'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
 e2e_exhaustive = ['gibibyte_snapshot_test', 'noisy_client_test',
+  'cloud_init_test',
   'docker_workflow_test', 'doctor_sweep_test', 'neighbours_test']
 # The files whose tests are all in the extended tier. Other files mark single
 # tests with `extended=True`.
