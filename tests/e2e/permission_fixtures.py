@@ -260,6 +260,9 @@ class Records:
         self.write(f"/v1/kv/{self.name}", "newer")
         return index
 
+    def primary_index(self):
+        return as_root(self.way.agent, "GET", "/v1/changes?last=1&dc=dc1").index
+
     def snapshot(self):
         """A snapshot that lacks the key $name."""
         archive = as_root(self.way.agent, "GET", "/v1/snapshot").ok().body

@@ -526,6 +526,10 @@ rows(("PUT /v1/acl/policy", "acl:write", {"Name": "$name"}),
      ("PUT /v1/acl/policy/$policy", "acl:write", {"Name": "other-$n"}),
      ("DELETE /v1/acl/policy/$policy", "acl:write"),
      scope=PRIMARY, witness="/v1/acl/policies")
+rows(("PUT /v1/record-restore/policy/$policy?at=$primary_index&dc=dc1",
+      "acl:write"),
+     ("PUT /v1/record-restore/config/service-defaults/$entry"
+      "?at=$primary_index&dc=dc1", "service:write"), scope=PRIMARY)
 rows(("PUT /v1/acl/templated-policy", "acl:write", {"TemplateName": "$name"}),
      ("PUT /v1/acl/templated-policy/name/$policy_template", "acl:write",
       {"Description": "new"}),
