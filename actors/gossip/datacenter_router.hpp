@@ -24,7 +24,7 @@ struct datacenter_router_parts {
   /// If set, a datacenter counts only after it has responded over TLS.
   bool is_enrolled = false;
   /// Servers of other datacenters that were known before the restart.
-  std::vector<std::string> remembered;
+  std::vector<model::known_member> remembered;
   std::shared_ptr<shared_state> readers; // where the datacenters' names are
                                          // published
   clock* time = nullptr;

@@ -27,17 +27,7 @@ constexpr const char* disk_tag = "disk";
 
 void tell_servers(member_reconciler_ptr self) {
   auto& state = self->state;
-  std::map<node_id, server_record> found;
-  // The bootstrapper connects to the claimants, which confirms real servers.
-  for (const auto* members : {&state.server_members, &state.claimants})
-    for (auto& [name, one] : *members)
-      if (gossip::is_present(one)) {
-        auto record = record_of(one);
-        found.emplace(record.id, record);
-      }
-  server_list now;
-  for (auto& [id, one] : found)
-    now.servers.push_back(std::move(one));
+  auto now = usable_servers(state);
   if (now == state.servers)
     return;
   state.servers = now;
@@ -333,6 +323,8 @@ void steer(member_reconciler_ptr self) {
 
 // -- messages ----------------------------------------------------------------
 
+void tell_own(member_reconciler_ptr self);
+
 void on_news(member_reconciler_ptr self, const pool_event& news) {
   auto* heard = std::get_if<gossip::member_change>(&news.what);
   if (!heard)
@@ -368,6 +360,8 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   }
   if (!state.raft)
     follow_token_mode(state);
+  else if (state.prober && heard->what == gossip::change::joined)
+    tell_own(self);
   tell_servers(self);
   reconcile_dirty(self);
 }
@@ -402,7 +396,7 @@ void rejoin(member_reconciler_ptr self) {
       !std::exchange(state.has_tried_sample, true)) {
     gossip_join sample;
     for (std::size_t i = 0; i < state.remembered.size(); i += sample_spacing)
-      sample.addresses.push_back(state.remembered[i]);
+      sample.remembered.push_back(state.remembered[i]);
     request(self, state.prober, at::join::value, sample)
         .then([](const gossip_joined&) {}, [](caf::error&) {});
     state.time->remind(self, std::chrono::seconds(2), at::renew::value);
@@ -414,7 +408,8 @@ void rejoin(member_reconciler_ptr self) {
   log::info("agent: Attempting re-join to previously known nodes: "
             "num_nodes={}",
             state.remembered.size());
-  request(self, state.prober, at::join::value, gossip_join{state.remembered})
+  request(self, state.prober, at::join::value,
+          gossip_join{{}, state.remembered})
       .then(
           [=](const gossip_joined& done) {
             if (done.reached > 0)
@@ -434,6 +429,7 @@ void tell_own(member_reconciler_ptr self) {
       {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""},
       {gossip::agent_tokens_tag, to_text(state.agent_tokens)}};
   gossip::add_feature_tags(now, state.upgrades);
+  add_voters_tag(state, now);
   if (!state.members.contains(state.node_name) || state.told == now)
     return;
   state.told = now;
@@ -458,6 +454,7 @@ void tick(member_reconciler_ptr self) {
   repeat_join(self, state.prober, state.wanted, state.time->now(), "LAN",
               lacks_servers(state));
   if (!state.raft) {
+    tell_servers(self);
     state.time->remind(self, autopilot_interval, at::tick::value);
     return;
   }

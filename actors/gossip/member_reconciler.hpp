@@ -8,6 +8,7 @@
 #include "actors/transport/carrier.hpp"
 #include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/features.hpp"
+#include "protocol/gossip/own_cluster.hpp"
 #include "protocol/raft/origin.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
@@ -58,9 +59,11 @@ struct member_reconciler_parts {
   /// Of a client that has to get a certificate first: hears of the servers
   /// instead of `cluster`.
   certificate_keeper_actor certificates;
-  gossip_prober_actor prober;          // none: no other nodes
-  pool_join wanted;                    // LAN addresses to join
-  std::vector<std::string> remembered; // addresses known before the restart
+  gossip_prober_actor prober;                  // none: no other nodes
+  pool_join wanted;                            // LAN addresses to join
+  std::vector<model::known_member> remembered; // from before the restart
+  gossip::own_cluster own_cluster;             // of a client agent
+  std::function<void(const std::string&)> save_own_cluster = [](const auto&) {};
   std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: all servers are of this cluster
@@ -130,6 +133,17 @@ member_reconciler(member_reconciler_ptr self,
 
 /// Publishes whether what servers of the first release cannot read may be used.
 void follow_upgrade(member_reconciler_ptr self);
+
+// -- cluster_choice.cpp
+
+/// Loads `own_cluster` from the directory, and saves its changes there.
+void persist_own_cluster(member_reconciler_parts& parts,
+                         const std::string& directory);
+/// The present servers. A client agent leaves out those of other clusters.
+server_list usable_servers(member_reconciler_state& state);
+/// Adds `gossip::voters_tag` to the changes of this server's tags.
+void add_voters_tag(const member_reconciler_state& state,
+                    gossip::tag_map& changes);
 
 // -- token_switch.cpp
 

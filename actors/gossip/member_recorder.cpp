@@ -45,7 +45,7 @@ void on_news(member_recorder_ptr self, const pool_event& news) {
       write_soon(self);
     return;
   }
-  model::known_member now{who.name, who.at.host, who.at.port};
+  model::known_member now{who.name, who.at.host, who.at.port, tag(who, "id")};
   auto& known = state.known[who.name];
   if (known == now)
     return;

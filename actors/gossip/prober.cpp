@@ -361,6 +361,15 @@ caf::typed_response_promise<gossip_joined> join(gossip_prober_ptr self,
     state.join_of.emplace(*which, number);
     ++begun.pending;
   }
+  for (const auto& [name, host, port, id] : wanted.remembered)
+    if (auto which = state.core->rejoin(
+            {0, name, {host, port}, gossip::pack_tags({{"id", id}})},
+            state.time->now())) {
+      state.join_of.emplace(*which, number);
+      ++begun.pending;
+    } else {
+      begun.done.failures.push_back(which.failure().text);
+    }
   if (begun.pending == 0)
     promise.deliver(std::move(begun.done));
   else

@@ -364,7 +364,7 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
   if (wan_file_ && !uses_gateways)
     for (auto& one : recall(*wan_file_, config))
       if (!one.name.ends_with("." + config.datacenter))
-        parts->remembered.push_back(host_and_port(one.host, one.port));
+        parts->remembered.push_back(one);
   parts->readers = core.readers;
   parts->time = &on;
   parts->make_way = [&system, &on, carrier,
@@ -447,8 +447,9 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->wanted.failures_max = join.retry_max;
   parts->wanted.give_up = on_failure;
   if (file_)
-    for (auto& one : recall(*file_, config))
-      parts->remembered.push_back(host_and_port(one.host, one.port));
+    parts->remembered = recall(*file_, config);
+  if (file_ && !config.server)
+    persist_own_cluster(*parts, config.data_dir + "/serf");
   spawn_recorder(system, lan, file_, config.node_name, recorder);
   keeper = io::spawn_main(system, reconciler_loop, member_reconciler,
                           std::move(parts));

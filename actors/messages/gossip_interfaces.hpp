@@ -6,6 +6,7 @@
 #include "actors/messages/remote_interfaces.hpp"
 #include "protocol/gossip/keyring.hpp"
 #include "protocol/gossip/output.hpp"
+#include "protocol/model/known_members.hpp"
 
 namespace praetor::actors {
 
@@ -39,6 +40,8 @@ struct gossip_answer {
 /// Addresses to join: "host" or "host:port". Local.
 struct gossip_join {
   std::vector<std::string> addresses;
+  /// After a restart, the members to look for at their former addresses.
+  std::vector<model::known_member> remembered = {};
 };
 
 /// How many addresses answered, and a line for each that did not. Local.

@@ -12,7 +12,7 @@ namespace {
 
 // On the wire, a message's kind is its position in `message`. Add new kinds at
 // the end.
-static_assert(std::variant_size_v<message> == 9);
+static_assert(std::variant_size_v<message> == 11);
 static_assert(std::variant_size_v<stream_message> == 6);
 
 constexpr std::size_t refusal_bytes_max = 1024;
@@ -129,6 +129,13 @@ void write(writer& out, const user_event& x) {
   out.bytes(x.name);
   out.bytes(x.payload);
 }
+void write(writer& out, const recipient& x) {
+  out.u32(x.name_hash);
+  out.u32(x.id_hash);
+}
+void write(writer& out, const wrong_recipient& x) {
+  out.varint(x.number);
+}
 void write(writer& out, const refusal& x) {
   out.bytes(std::string_view(x.why).substr(0, refusal_bytes_max));
 }
@@ -201,6 +208,13 @@ void read(reader& in, user_event& x) {
   x.name = in.text(event_bytes_limit);
   x.payload = in.text(event_bytes_limit);
   in.ok = in.ok && x.name.size() + x.payload.size() <= event_bytes_limit;
+}
+void read(reader& in, recipient& x) {
+  x.name_hash = in.u32();
+  x.id_hash = in.u32();
+}
+void read(reader& in, wrong_recipient& x) {
+  x.number = in.number();
 }
 void read(reader& in, refusal& x) {
   x.why = in.text(refusal_bytes_max);

@@ -186,13 +186,31 @@ void core::handle(std::string_view bytes, const endpoint& from, instant now) {
     ++counters_.packets_malformed;
     return;
   }
+  auto accept = [&]<class Message>(const Message& heard) {
+    if constexpr (std::is_same_v<Message, recipient>) {
+      return is_for_us(heard, from);
+    } else {
+      on(heard, from);
+      // Earlier releases name the recipient only in a ping.
+      if constexpr (std::is_same_v<Message, ping>)
+        return heard.target == name_;
+      return true;
+    }
+  };
   for (auto& one : *found)
-    std::visit([&](auto& x) { on(x, from); }, one);
+    if (!std::visit(accept, one)) {
+      reject_packet(*found, from);
+      break;
+    }
   promise();
 }
 
 void core::send(const endpoint& to, const message& what) {
   send(to, new_packet() + encode(what));
+}
+
+void core::send(const member& to, const std::string& messages) {
+  send(route_to(own(), to), new_packet() + encode(recipient_of(to)) + messages);
 }
 
 // Every outgoing packet is filled up with rumours (SWIM, section 4.1).
@@ -222,7 +240,7 @@ void core::gossip() {
   for (auto& name : pick(settings_.gossip_nodes, name_, is_heard_of)) {
     if (rumours_.empty() && event_rumours_.empty())
       break;
-    send(route_to(own(), members_.at(name)), new_packet());
+    send(members_.at(name), {});
   }
   // Without other members there is nobody to send rumours to.
   if (ring_.empty())

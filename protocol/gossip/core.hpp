@@ -89,6 +89,9 @@ public:
 
   /// Exchanges states with that member; the event `join_ended` has the result.
   result<ticket> join(const endpoint& whom, instant now);
+  /// Joins a member that an earlier run knew, unless another pool has its
+  /// address now. Only the tag "id" is needed, if it is known.
+  result<ticket> rejoin(const alive& expected, instant now);
   /// Announces our leave; the event `leave_ended` follows when it is complete.
   status leave(instant now);
   /// Marks a failed member as left, and with `prune` also forgets it.
@@ -161,9 +164,13 @@ private:
   };
   /// A stream that we opened.
   struct open_exchange {
-    enum class purpose : std::uint8_t { join, sync, ping };
+    /// The last two only read the other side's state; see reconnecting.cpp.
+    enum class purpose : std::uint8_t { join, sync, ping, reconnect, rejoin };
     purpose why = purpose::sync;
     endpoint whom;
+    alive expected = {};
+    std::optional<ticket> continues = {}; // the ticket that the caller has
+    std::optional<push_pull> deferred_answer = {};
     friend bool operator==(const open_exchange&,
                            const open_exchange&) = default;
   };
@@ -186,6 +193,7 @@ private:
   void promise() { promised_ = next_deadline(); }
   void send(const endpoint& to, const message& what);
   void send(const endpoint& to, std::string packet);
+  void send(const member& to, const std::string& messages);
   void fill(std::string& packet, std::size_t most);
   void spread(const std::string& subject, const message& what);
   void gossip();
@@ -211,6 +219,7 @@ private:
   void on(const ping_request& heard, const endpoint& from);
   void on(const ack& heard, const endpoint& from);
   void on(const nack& heard, const endpoint& from);
+  void on(const wrong_recipient& heard, const endpoint& from);
   void on_ping_answer(ticket which, const exchange_answer& answer);
   instant probing_deadline() const;
 
@@ -237,16 +246,30 @@ private:
 
   // -- syncing.cpp
   push_pull own_state(bool join) const;
+  status check_can_join() const;
   ticket open(open_exchange::purpose why, const endpoint& whom,
               std::string bytes, span timeout);
   status admit(const push_pull& theirs);
   void merge(const push_pull& theirs);
+  result<push_pull> read_state(const exchange_answer& answer) const;
   std::string take_state(const open_exchange& which,
                          const exchange_answer& answer);
   void end_join(ticket which, const endpoint& whom, std::string failure);
   void sync_next();
   void reconnect();
   span push_pull_after() const;
+
+  // -- reconnecting.cpp
+  static recipient recipient_of(const member& target);
+  bool is_for_us(const recipient& named, const endpoint& from) const;
+  void reject_packet(const std::vector<message>& messages,
+                     const endpoint& from);
+  bool is_for_us(const push_pull& theirs, const push_pull& ours) const;
+  ticket identify(open_exchange::purpose why, const endpoint& whom,
+                  const alive& expected);
+  void on_identified(ticket which, open_exchange request,
+                     result<push_pull> theirs);
+  void resume_rejoins();
 
   // -- duplicates.cpp
   const member* holder_against(const alive& claimant, bool is_alone) const;
@@ -286,6 +309,7 @@ private:
   ticket next_ticket_ = 1;
   std::map<ticket, open_exchange> open_;
   std::set<std::string> turned_away_; // rejected hosts that were logged
+  bool has_join_addresses_ = false;   // other than its own
   farewell farewell_ = farewell::none;
   instant farewell_until_{};
 

@@ -114,9 +114,24 @@ struct user_event {
   friend auto operator<=>(const user_event&, const user_event&) = default;
 };
 
+/// Begins a packet for one member, whose address another host may have by now.
+struct recipient {
+  std::uint32_t name_hash = 0;
+  std::uint32_t id_hash = 0;
+  friend bool operator==(const recipient&, const recipient&) = default;
+};
+
+/// The answer to a ping whose `recipient` is not at this address.
+struct wrong_recipient {
+  std::uint32_t number = 0;
+  friend bool operator==(const wrong_recipient&,
+                         const wrong_recipient&) = default;
+};
+
 /// Any message of a packet.
-using message = std::variant<ping, ping_request, ack, nack, alive, suspect,
-                             dead, leave_intent, user_event>;
+using message =
+    std::variant<ping, ping_request, ack, nack, alive, suspect, dead,
+                 leave_intent, user_event, recipient, wrong_recipient>;
 
 // -- over streams: one request, one answer ------------------------------------
 

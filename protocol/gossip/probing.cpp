@@ -101,12 +101,12 @@ void core::start_probe(const member& target) {
   probe_ = std::move(begun);
   ++counters_.probes;
   counters_.probes_degraded += awareness_ > 0 ? 1 : 0;
-  auto packet = new_packet() + encode(ping{probe_->number, target.name});
+  auto packet = encode(ping{probe_->number, target.name});
   // The suspect hears at once what it has to refute (Lifeguard's buddy system,
   // section 4.3).
   if (settings_.buddy && is_suspect(target.name))
     packet += encode(suspect{target.incarnation, target.name, name_, false});
-  send(route_to(own(), target), std::move(packet));
+  send(target, packet);
 }
 
 void core::probe_indirectly() {
@@ -119,8 +119,7 @@ void core::probe_indirectly() {
   auto at = known->second.at;
   for (auto& helper :
        pick(settings_.indirect_probes, one.target, may_probe_for_us)) {
-    send(route_to(own(), members_.at(helper)),
-         ping_request{one.number, one.target, at});
+    send(members_.at(helper), encode(ping_request{one.number, one.target, at}));
     ++one.asked;
   }
   if (open_.size() < exchanges_max)
@@ -223,9 +222,11 @@ void core::on(const ping_request& heard, const endpoint& from) {
   begun.until = begun.nack_at + settings_.probe_interval;
   relays_.insert_or_assign(number, std::move(begun));
   auto target = members_.find(heard.target);
-  bool is_known = target != members_.end() && target->second.at == heard.at;
-  send(is_known ? route_to(own(), target->second) : heard.at,
-       ping{number, heard.target});
+  const auto relayed = encode(ping{number, heard.target});
+  if (target != members_.end() && target->second.at == heard.at)
+    send(target->second, relayed);
+  else // without rumours, since the address may be outside the pool
+    out_.packets.push_back({heard.at, new_packet() + relayed});
 }
 
 // -- answers ------------------------------------------------------------------
@@ -264,6 +265,15 @@ void core::on(const ack& heard, const endpoint&) {
 void core::on(const nack& heard, const endpoint&) {
   if (probe_ && probe_->number == heard.number && probe_->nacks < probe_->asked)
     ++probe_->nacks;
+}
+
+// A ping over a stream has no node ID, so a namesake would answer it.
+void core::on(const wrong_recipient& heard, const endpoint&) {
+  if (!probe_ || probe_->number != heard.number)
+    return;
+  probe_->refused = true;
+  probe_->reached_by_stream = false;
+  fail_probe();
 }
 
 } // namespace praetor::gossip

@@ -65,8 +65,7 @@ ticket core::open(open_exchange::purpose why, const endpoint& whom,
   return which;
 }
 
-result<ticket> core::join(const endpoint& whom, instant now) {
-  enter(now);
+status core::check_can_join() const {
   if (farewell_ != farewell::none)
     return fail(errc::unavailable, "Serf can't Join after Leave or Shutdown");
   if (open_.size() >= exchanges_max)
@@ -74,6 +73,14 @@ result<ticket> core::join(const endpoint& whom, instant now) {
         errc::unavailable,
         std::to_string(exchanges_max) +
             " push/pull exchanges are already in progress, which is the limit");
+  return {};
+}
+
+result<ticket> core::join(const endpoint& whom, instant now) {
+  enter(now);
+  if (auto ok = check_can_join(); !ok)
+    return ok.failure();
+  has_join_addresses_ |= whom != self().at;
   auto which = open(open_exchange::purpose::join, whom,
                     encode_stream(own_state(true)), settings_.stream_timeout);
   promise();
@@ -115,8 +122,8 @@ void core::reconnect() {
   auto* one = failed[chance_.below(failed.size())];
   report(note::level::info,
          "serf: attempting reconnect to " + one->name + " " + to_text(one->at));
-  open(open_exchange::purpose::sync, route_to(own(), *one),
-       encode_stream(own_state(false)), settings_.stream_timeout);
+  identify(open_exchange::purpose::reconnect, route_to(own(), *one),
+           {one->incarnation, one->name, one->at, one->tags});
 }
 
 // -- answers ------------------------------------------------------------------
@@ -124,39 +131,49 @@ void core::reconnect() {
 void core::on_answer(ticket which, const exchange_answer& answer, instant now) {
   enter(now);
   auto found = open_.find(which);
-  if (found == open_.end())
+  if (found == open_.end() || found->second.deferred_answer)
     return;
   auto asked = std::move(found->second);
   open_.erase(found);
   if (asked.why == open_exchange::purpose::ping) {
     on_ping_answer(which, answer);
+  } else if (asked.why >= open_exchange::purpose::reconnect) {
+    on_identified(which, std::move(asked), read_state(answer));
   } else {
     auto failure = take_state(asked, answer);
     if (asked.why == open_exchange::purpose::join)
-      end_join(which, asked.whom, std::move(failure));
+      end_join(asked.continues.value_or(which), asked.whom, std::move(failure));
     else if (!failure.empty())
       report(note::level::debug, "memberlist: Push/Pull with " +
                                      to_text(asked.whom) +
                                      " failed: " + failure);
   }
+  resume_rejoins();
   promise();
+}
+
+result<push_pull> core::read_state(const exchange_answer& answer) const {
+  if (auto* failure = std::get_if<exchange_failure>(&answer))
+    return fail(errc::unavailable,
+                failure->text.empty() ? "no response" : failure->text);
+  if (farewell_ != farewell::none)
+    return fail(errc::unavailable, "leaving");
+  auto read = decode_stream(std::get<std::string>(answer));
+  if (!read)
+    return read.failure();
+  if (auto* refused = std::get_if<refusal>(&*read))
+    return fail(errc::conflict, refused->why);
+  if (auto* theirs = std::get_if<push_pull>(&*read))
+    return std::move(*theirs);
+  return fail(errc::corrupt, "the response is not a push/pull message");
 }
 
 // Merges the answer into our state. Returns why that failed, or nothing.
 std::string core::take_state(const open_exchange& asked,
                              const exchange_answer& answer) {
-  if (auto* failure = std::get_if<exchange_failure>(&answer))
-    return failure->text.empty() ? "no response" : failure->text;
-  if (farewell_ != farewell::none)
-    return "leaving";
-  auto read = decode_stream(std::get<std::string>(answer));
-  if (!read)
-    return read.failure().text;
-  if (auto* refused = std::get_if<refusal>(&*read))
-    return refused->why;
-  auto* theirs = std::get_if<push_pull>(&*read);
+  auto theirs = read_state(answer);
   if (!theirs)
-    return "the response is not a push/pull message";
+    return theirs.failure().text;
   if (asked.why == open_exchange::purpose::join) {
     if (auto fits = admit(*theirs); !fits)
       return fits.failure().text;
@@ -169,6 +186,10 @@ std::string core::take_state(const open_exchange& asked,
     auto soon = span{static_cast<span::rep>(
         chance_.below(static_cast<std::uint64_t>(second_look_within.count())))};
     next_push_pull_ = std::min(next_push_pull_, now_ + soon);
+    // A new client agent belongs to the cluster of the first server it meets.
+    std::ranges::stable_partition(theirs->members, [&](const auto& listed) {
+      return listed.what.at == asked.whom;
+    });
   }
   merge(*theirs);
   return {};
@@ -209,6 +230,9 @@ std::string core::serve(std::string_view request, const endpoint& from,
         refusal{"the request is neither a push/pull message nor a ping"});
   if (farewell_ >= farewell::said)
     return encode_stream(refusal{"the agent is leaving the cluster"});
+  auto ours = own_state(false);
+  if (!is_for_us(*theirs, ours))
+    return encode_stream(refusal{"the address belongs to another cluster now"});
   auto fits = theirs->join ? admit(*theirs) : status();
   // An agent that is alone cannot hold its name against a whole pool.
   if (fits && theirs->members.size() > 1)
@@ -220,7 +244,7 @@ std::string core::serve(std::string_view request, const endpoint& from,
                      fits.failure().text);
     return encode_stream(refusal{fits.failure().text});
   }
-  auto answer = encode_stream(own_state(false));
+  auto answer = encode_stream(std::move(ours));
   merge(*theirs);
   promise();
   return answer;

@@ -1,5 +1,7 @@
 // The format: a version (1 byte: 1), whether the node left (0 or 1), the number
 // of members (a varint), and for each its name, host and port (a varint).
+// The node ID and a zero byte precede the name, where earlier releases ignore
+// them.
 
 #include "protocol/model/known_members.hpp"
 
@@ -21,7 +23,7 @@ std::string encode(const known_members& what) {
   out.varint(what.others.size());
   for (auto& one : what.others) {
     PRAETOR_ASSERT(one.port != 0);
-    out.bytes(one.name);
+    out.bytes(one.id.empty() ? one.name : one.id + '\0' + one.name);
     out.bytes(one.host);
     out.varint(one.port);
   }
@@ -46,6 +48,10 @@ result<known_members> decode_known_members(std::string_view bytes) {
   for (; count > 0; --count) {
     auto& one = found.others.emplace_back();
     one.name = in.bytes();
+    if (auto end = one.name.find('\0'); end != 0 && end != std::string::npos) {
+      one.id = one.name.substr(0, end);
+      one.name.erase(0, end + 1);
+    }
     one.host = in.bytes();
     auto port = in.varint();
     if (in.failed() || port == 0 || port > UINT16_MAX)

@@ -19,6 +19,7 @@ struct known_member {
   std::string name;
   std::string host;
   std::uint16_t port = 0;
+  std::string id = {}; // empty if an earlier release has saved the member
   friend bool operator==(const known_member&, const known_member&) = default;
 };
 

@@ -137,6 +137,7 @@ private:
 
   gossip::push_pull state(std::size_t from, std::size_t to) const {
     gossip::push_pull all;
+    all.join = true;
     for (auto i = from; i < to; ++i) {
       auto tags = gossip::pack_tags({{"acls", "0"},
                                      {"build", "1.8.7:"},

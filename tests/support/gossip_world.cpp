@@ -26,6 +26,22 @@ std::size_t gossip_world::add(gossip::tag_map tags) {
   return number;
 }
 
+std::size_t gossip_world::add_as(gossip::identity self) {
+  members_.emplace_back().self = std::move(self);
+  begin(size() - 1);
+  return size() - 1;
+}
+
+void gossip_world::rejoin(std::size_t who, const gossip::member& remembered) {
+  const auto tags =
+      gossip::pack_tags({{"id", gossip::tag_of(remembered.tags, "id")}});
+  to(who, [=, this] {
+    const auto begun =
+        core(who).rejoin({0, remembered.name, remembered.at, tags}, now_);
+    PRAETOR_ASSERT(begun);
+  });
+}
+
 void gossip_world::add_many(std::size_t count) {
   for (std::size_t i = 0; i < count; ++i)
     add();

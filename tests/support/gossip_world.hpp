@@ -35,10 +35,13 @@ public:
 
   /// A new member "m<number>", alone at first.
   std::size_t add(gossip::tag_map tags = {});
+  /// A new member that may take the name and address of a crashed one.
+  std::size_t add_as(gossip::identity self);
   void add_many(std::size_t count);
   /// Everybody joins by way of the first.
   void join_all();
   void join(std::size_t who, std::size_t whom);
+  void rejoin(std::size_t who, const gossip::member& remembered);
   void fire(std::size_t who, const std::string& event);
   gossip::core& core(std::size_t who) { return *members_[who].core; }
   const std::string& name(std::size_t who) const {

@@ -322,6 +322,12 @@ void check_new_servers(server_client_ptr self) {
   if (!state.store)
     return;
   const auto now = state.time->now();
+  // The agent may be returning from another cluster, whose servers are healthy.
+  agent::selector_output unlisted;
+  for (const auto& [id, server] : state.servers)
+    if (!server.is_listed)
+      unlisted.abandoned.push_back(id);
+  leave_servers(self, unlisted);
   state.selector.suspect_outage(now, true);
   // A join announces the servers one by one, and each may be chosen for a
   // moment. Probing at once would open a connection to most of them.

@@ -37,7 +37,7 @@ struct router_fixture : rpc_server_fixture {
   datacenter_router_actor router;
 
   explicit router_fixture(std::vector<std::string> addresses = {},
-                          std::vector<std::string> remembered = {},
+                          std::vector<model::known_member> remembered = {},
                           std::size_t reached_at_first = 1)
       : rpc_server_fixture("dc2") {
     carrier.rpc_servers["10.0.0.2:8300"] = caf::actor_cast<caf::actor>(there);
@@ -263,10 +263,11 @@ TEST_CASE("the WAN is joined while no other datacenter is reachable") {
 }
 
 TEST_CASE("servers that an earlier life knew are asked until one answers") {
-  router_fixture fixture({}, {"10.9.9.9:8302"}, 0);
+  router_fixture fixture({}, {{"s.dc2", "10.9.9.9", 8302}}, 0);
   auto& joins = fixture.joins;
   REQUIRE(joins.size() == 1);
-  CHECK(joins[0].addresses == std::vector<std::string>{"10.9.9.9:8302"});
+  CHECK(joins[0].remembered ==
+        std::vector<model::known_member>{{"s.dc2", "10.9.9.9", 8302}});
   fixture.world.pass(flood_interval);
   CHECK(joins.size() == 2);
   fixture.reached = 1;
@@ -277,7 +278,7 @@ TEST_CASE("servers that an earlier life knew are asked until one answers") {
 }
 
 TEST_CASE("nobody is asked any more when another datacenter was found") {
-  router_fixture fixture({}, {"10.9.9.9:8302"}, 0);
+  router_fixture fixture({}, {{"s.dc2", "10.9.9.9", 8302}}, 0);
   fixture.news(wan_pool, server_of("s.dc2", "dc2"));
   fixture.world.pass(3 * flood_interval);
   CHECK(fixture.joins.size() == 1);

@@ -70,7 +70,7 @@ struct keeper_fixture {
   std::vector<std::string> forced;  // to leave
 
   explicit keeper_fixture(pool_join wanted = {},
-                          std::vector<std::string> remembered = {}) {
+                          std::vector<model::known_member> remembered = {}) {
     auto parts = std::make_shared<member_reconciler_parts>();
     parts->node_name = "me";
     parts->id = "id-me";
@@ -456,10 +456,10 @@ TEST_CASE("a node ends after as many failures to join as it was told, and "
 
 TEST_CASE("those whom an earlier life knew are tried until somebody is "
           "there") {
-  keeper_fixture fixture({}, {"10.0.0.9:8301"});
+  const std::vector<model::known_member> known{{"other", "10.0.0.9", 8301}};
+  keeper_fixture fixture({}, known);
   REQUIRE(fixture.joins.size() == 1);
-  CHECK(fixture.joins[0].addresses ==
-        std::vector<std::string>{"10.0.0.9:8301"});
+  CHECK(fixture.joins[0].remembered == known);
   fixture.news(change::joined, make_member("me", true));
   fixture.world.pass(1s);
   CHECK(fixture.joins.size() == 2);
@@ -469,10 +469,10 @@ TEST_CASE("those whom an earlier life knew are tried until somebody is "
 }
 
 TEST_CASE("a restart in a large pool joins a few members first") {
-  keeper_fixture fixture({}, std::vector<std::string>(64, "10.0.0.9:8301"));
-  CHECK(fixture.joins.at(0).addresses.size() == 4);
+  keeper_fixture fixture({}, std::vector<model::known_member>(64));
+  CHECK(fixture.joins.at(0).remembered.size() == 4);
   fixture.world.pass(2s);
-  CHECK(fixture.joins.at(1).addresses.size() == 64);
+  CHECK(fixture.joins.at(1).remembered.size() == 64);
 }
 
 TEST_CASE_FIXTURE(keeper_fixture, "only a server in Raft closes a gate") {
