@@ -155,13 +155,14 @@ void reap_orphans() {
 // Does the main thread's periodic work until an event arrives.
 class event_waiter {
 public:
-  event_waiter(const agent_config& config, config_reloader& reloader)
-      : config_(config), reloader_(reloader) {}
+  event_waiter(node& running, config_reloader& reloader)
+      : node_(running), config_(running.config()), reloader_(reloader) {}
 
   agent_event next() {
     for (;;) {
       span timeout = next_trim_ - steady::now();
-      bool polls = is_init_ || config_.auto_reload_config;
+      const bool has_templates = !config_.addresses.listener_templates.empty();
+      bool polls = is_init_ || has_templates || config_.auto_reload_config;
       auto event =
           events.wait(polls ? std::min(timeout, poll_interval) : timeout);
       reap_orphans();
@@ -170,6 +171,8 @@ public:
       if (config_.auto_reload_config && is_due(next_poll_, poll_interval) &&
           reloader_.poll_files())
         return agent_event::files_changed;
+      if (has_templates && is_due(next_interfaces_, 2 * poll_interval))
+        node_.follow_interfaces();
       if (is_due(next_last_seen_, last_seen_interval))
         record_last_seen(config_);
       if (steady::now() < next_trim_)
@@ -191,9 +194,11 @@ private:
     return true;
   }
 
+  node& node_;
   const agent_config& config_;
   config_reloader& reloader_;
   steady::time_point next_poll_;
+  steady::time_point next_interfaces_;
   steady::time_point next_last_seen_ = steady::now() + last_seen_interval;
   bool is_init_ = ::getpid() == 1;
   trim_schedule trims_;
@@ -202,7 +207,7 @@ private:
 
 // Waits for the event that ends the node; returns the exit code.
 int wait_for_end(node& running, config_reloader& reloader) {
-  event_waiter waiter(running.config(), reloader);
+  event_waiter waiter(running, reloader);
   for (;;) {
     auto event = waiter.next();
     if (event == agent_event::dump_metrics) {

@@ -1,5 +1,6 @@
 #include "actors/config/addresses.hpp"
 
+#include "actors/config/own_interface.hpp"
 #include "actors/config/settings.hpp"
 #include "actors/config/template.hpp"
 
@@ -232,6 +233,9 @@ private:
     if (port <= 0)
       return;
     to = std::move(own);
+    if (const auto& text = given.empty() ? draft_.addresses.client : given;
+        text.find("{{") != std::string::npos)
+      out().listener_templates[key] = text;
     if (given.empty())
       for (auto& address : out().client)
         to.push_back({address, false});
@@ -244,12 +248,15 @@ private:
     if (!is_any_address(bind))
       return bind;
     bool is_v4 = is_ipv4(bind);
-    std::vector<std::string> fit;
+    std::map<interface_rank, std::vector<std::string>> by_rank;
     for (auto& one : interfaces_)
       if ((one.flags & IFF_UP) != 0 && is_ipv4(one.address) == is_v4 &&
           is_private_address(one.address) == is_v4 &&
           !is_local_only(*parse_ip_address(one.address)))
-        fit.push_back(one.address);
+        by_rank[one.rank].push_back(one.address);
+    by_rank.erase(interface_rank::excluded);
+    auto fit =
+        by_rank.empty() ? std::vector<std::string>() : by_rank.begin()->second;
     if (fit.empty() && is_v4)
       fit = local_addresses();
     if (fit.size() == 1)
@@ -379,6 +386,7 @@ std::vector<interface_address> read_interfaces() {
   std::stable_sort(found.begin(), found.end(), [&](auto& a, auto& b) {
     return places.at(a.interface) < places.at(b.interface);
   });
+  rank_interfaces(found, {});
   return found;
 }
 

@@ -16,12 +16,21 @@
 
 namespace praetor::actors {
 
+/// The order in which `GetPrivateIP` considers interfaces.
+enum class interface_rank : std::uint8_t {
+  advertised, // by the agent's last run
+  ordinary,
+  container_bridge,
+  excluded, // a container bridge on a host that has another network
+};
+
 struct interface_address {
   std::string interface;   // "eth0"
   std::string address;     // in textual form, without the zone
   int mask_bits = -1;      // of its network; -1: there is nobody else in it
   unsigned flags = IFF_UP; // the kernel's
   bool has_default_route = false; // packets to strangers leave here
+  interface_rank rank = interface_rank::ordinary;
 };
 
 /// All addresses of the machine, interface by interface.

@@ -2,11 +2,11 @@
 // their values. The first plain error ends it; complaints about single values
 // are collected and told together after all plain checks have passed.
 
-#include "actors/config/addresses.hpp"
 #include "actors/config/auto_config.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/fallbacks.hpp"
 #include "actors/config/otel_variables.hpp"
+#include "actors/config/own_interface.hpp"
 #include "actors/config/settings.hpp"
 #include "http/cloud/s3_location.hpp"
 #include "protocol/base/ascii.hpp"
@@ -322,7 +322,7 @@ status finish_config(config_draft& draft) {
   derive_settings(draft);
   auto& ports = config.ports;
   normalise_ports(ports);
-  if (auto done = resolve_addresses(draft, read_interfaces()); !done)
+  if (auto done = resolve_addresses(draft, read_interfaces(config)); !done)
     return done;
   for (auto& [tag, address] : draft.tagged_addresses)
     if (config.addresses.tagged.emplace(tag, address).first->second != address)

@@ -290,8 +290,10 @@ template_list reachable(template_list all, bool wants_private) {
     return !is_up(one) || !is_forwardable(one) ||
            is_private(one) != wants_private;
   });
-  return std::get<template_list>(
-      *sorted({"default,type,size"}, std::move(all)));
+  all = std::get<template_list>(*sorted({"default,type,size"}, std::move(all)));
+  if (wants_private)
+    std::ranges::stable_sort(all, {}, [](auto& one) { return one.from.rank; });
+  return all;
 }
 
 template_list by_size(template_list all, const predicate& wanted) {
@@ -314,8 +316,13 @@ result<template_value> source(const std::string& name, const arguments& given,
     return template_value(reachable(all, true));
   if (name == "GetPublicInterfaces")
     return template_value(reachable(all, false));
-  if (name == "GetPrivateIP")
-    return first({"address"}, reachable(all, true));
+  if (name == "GetPrivateIP") {
+    auto candidates = reachable(all, true);
+    std::erase_if(candidates, [](auto& one) {
+      return one.from.rank == interface_rank::excluded;
+    });
+    return first({"address"}, std::move(candidates));
+  }
   if (name == "GetPublicIP")
     return first({"address"}, reachable(all, false));
   if (name == "GetPrivateIPs")

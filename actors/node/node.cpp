@@ -13,10 +13,11 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/config/own_interface.hpp"
 #include "actors/leader/acl_copier.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/metrics/sender.hpp"
 #include "actors/metrics/trace_sender.hpp"
-#include "actors/net/dns_sockets.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/last_seen.hpp"
 #include "actors/node/moved_host.hpp"
@@ -45,22 +46,9 @@ status node::parts::open_ports() {
     return ok;
   if (auto ok = proxies.open(config, http); !ok)
     return ok;
-  for (auto& where : in_bind_order(config.addresses.dns)) {
-    auto made = io::listener::tcp(
-        where.host, config.ports.dns, [this](int socket, std::string) {
-          auto& last = *loops.back();
-          last.post([this, socket, &last] {
-            io::serve_dns_tcp(last, socket, serving.dns.responder);
-          });
-        });
-    if (!made)
-      return made.failure();
-    dns_listeners.push_back(*std::move(made));
-    auto socket = io::bind_udp(where.host, config.ports.dns);
-    if (!socket)
-      return socket.failure();
-    udp_sockets.push_back(*socket);
-  }
+  for (auto& where : in_bind_order(config.addresses.dns))
+    if (auto ok = open_dns(where.host); !ok)
+      return ok;
   return {};
 }
 
@@ -232,11 +220,7 @@ void node::parts::equip_loops() {
     if (audited)
       services.audit = &audit.emplace(trail);
   }
-  auto& last = *loops.back();
-  for (int socket : std::exchange(udp_sockets, {}))
-    last.post([this, socket, &last] {
-      io::serve_dns_udp(last, socket, serving.dns.responder);
-    });
+  serve_udp_sockets();
 }
 
 void node::parts::spawn_services(std::function<void()> on_leave,
@@ -361,6 +345,8 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   auto checks = std::exchange(parts.config.checks, {});
   parts.serving.identify(parts.config, parts.id);
   record_last_seen(parts.config);
+  if (auto saved = save_own_interface(parts.config); !saved)
+    process_jobs().report(data_dir_job, saved, "interface");
   parts.measured = spawn_metrics(parts.system, parts.serving.live_config);
   if (parts.measured->is_sent() ||
       parts.config.telemetry.prometheus_retention_time > span{})

@@ -40,6 +40,10 @@ public:
   /// Applies a configuration that `plan_reload` has returned.
   void redefine(agent_config fresh);
 
+  /// Opens the listeners whose templates yield new addresses. Call this
+  /// periodically, on the thread that calls `stop`.
+  void follow_interfaces();
+
   /// The current metrics as lines of text. Blocks until the agent responds.
   std::string dump_metrics();
 

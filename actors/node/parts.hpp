@@ -45,10 +45,13 @@ public:
   proxy_service proxies;
   std::vector<std::unique_ptr<io::listener>> dns_listeners;
   std::vector<int> udp_sockets;
+  /// By setting, the addresses that have appeared since the start.
+  std::map<std::string, std::set<std::string>> later_addresses;
 
   std::shared_ptr<identity_keeper_parts> enrolled; // null without an identity
 
   status open_ports();
+  status open_dns(const std::string& address);
   status open_identity();
 
   // -- while it runs ----------------------------------------------------------
@@ -102,6 +105,8 @@ public:
   void spawn_services(std::function<void()> on_leave, reload_handler on_reload);
   void equip_agent(agent_context& context);
   void equip_loops();
+  void serve_udp_sockets();
+  status listen_for_dns(const std::string& address);
   void serve();
 };
 

@@ -51,12 +51,9 @@ status proxy_service::open(const agent_config& config, http_service& https) {
 
 status proxy_service::open_some(const agent_config& config, bool is_secure) {
   auto port = is_secure ? config.ports.grpc_tls : config.ports.grpc;
-  auto accept = [this, is_secure](int socket, std::string peer) {
-    if (!is_secure || !guest_.take)
-      return on_socket(socket, std::move(peer), is_secure);
-    guest_.take(socket,
-                [this, peer](int same) { on_socket(same, peer, true); });
-  };
+  auto accept = std::bind_front(&proxy_service::on_accept, this, is_secure);
+  may_listen_ |= config.addresses.listener_templates.contains(
+      is_secure ? "addresses.grpc_tls" : "addresses.grpc");
   for (auto& where : in_bind_order(is_secure ? config.addresses.grpc_tls
                                              : config.addresses.grpc)) {
     auto made = where.is_unix_socket
@@ -83,6 +80,7 @@ void proxy_service::start(caf::actor_system& system,
   system_ = &system;
   loops_ = std::move(loops);
   sessions_.resize(loops_.size());
+  may_listen_ |= !listeners_.empty();
   auto api_of = [&system](http_loop where) -> own_api::opener {
     return [&system, where] {
       return io::spawn_on(system, where.on, http_session, where.services);
@@ -93,7 +91,7 @@ void proxy_service::start(caf::actor_system& system,
   site.location = location_;
   site.has_acls = checks_tokens_;
   catalog_proxies_actor catalog;
-  if (auto& last = loops_.back(); is_server_ && !listeners_.empty())
+  if (auto& last = loops_.back(); is_server_ && may_listen_)
     catalog = spawn_catalog_proxies(
         system, {last.on, last.services, api_of(last), site, board_,
                  balances_streams_, last.services->audit != nullptr});
@@ -107,7 +105,7 @@ void proxy_service::start(caf::actor_system& system,
     made->agent = site;
     made->catalog = catalog;
     made->node_name = one.services->node_context->node_name;
-    if (!listeners_.empty())
+    if (may_listen_)
       made->api =
           io::spawn_on(system, one.on, grpc_api,
                        std::make_shared<const grpc_api_parts>(
@@ -123,6 +121,23 @@ void proxy_service::start(caf::actor_system& system,
     log::info("agent: Started gRPC server: address={}", one);
   for (auto& one : listeners_)
     one->start(*loops_.front().on);
+}
+
+status proxy_service::listen(const std::string& address, int port,
+                             bool is_secure) {
+  auto listener = io::listener::tcp(
+      address, port,
+      std::bind_front(&proxy_service::on_accept, this, is_secure));
+  if (!listener)
+    return listener.failure();
+  listeners_.emplace_back(*std::move(listener))->start(*loops_.front().on);
+  return {};
+}
+
+void proxy_service::on_accept(bool is_secure, int socket, std::string peer) {
+  if (!is_secure || !guest_.take)
+    return on_socket(socket, std::move(peer), is_secure);
+  guest_.take(socket, [this, peer](int same) { on_socket(same, peer, true); });
 }
 
 void proxy_service::stop() {

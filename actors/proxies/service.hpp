@@ -35,12 +35,16 @@ public:
   /// Any thread.
   void limit_connections(int per_client) { counts_->set_limit(per_client); }
 
+  /// Adds a TCP listener after `start`; not concurrently with `stop`.
+  status listen(const std::string& address, int port, bool is_secure);
+
   /// Stops accepting and has every session send GOAWAY; on the first loop's
   /// thread.
   void stop();
 
 private:
   status open_some(const agent_config& config, bool is_secure);
+  void on_accept(bool is_secure, int socket, std::string peer);
   void on_socket(int socket, std::string peer, bool is_secure);
   void begin(std::size_t where, int socket, const std::string& peer,
              bool is_secure);
@@ -62,6 +66,7 @@ private:
   model::locality location_;
   bool allows_by_default_ = true;
   bool checks_tokens_ = false;
+  bool may_listen_ = false; // now, or when an interface appears
   bool is_server_ = false;
   bool balances_streams_ = true;
 };

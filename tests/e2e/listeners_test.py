@@ -10,7 +10,7 @@ import signal
 import socket
 import subprocess
 
-from builds import need
+from builds import need, succeed
 from faults import enter_own_network
 from node import (
     Node,
@@ -135,6 +135,41 @@ def without_ipv6(binary):
     except OSError as why:
         raise Skipped("IPv6 cannot be disabled") from why
     Node(binary, "-client=0.0.0.0").start().check_alive()
+
+
+def add_bridge(name, network):
+    succeed("ip", "link", "add", name, "type", "bridge")
+    succeed("ip", "address", "add", network, "dev", name)
+    succeed("ip", "link", "set", name, "up")
+
+
+@test("a new bridge gets listeners, but is never advertised", extended=True)
+def new_bridge(binary, home):
+    enter_own_network()
+    add_bridge("eth1", "10.66.0.1/24")
+    node = Node(binary, "-server", "-bootstrap", data_dir=home)
+    bridge = "{{ GetInterfaceIP `docker0` }}"
+    node.flags += ["-bind={{ GetPrivateIP }}", "-grpc-port=8502"]
+    node.flags += [f"-client={node.address} {bridge}"]
+    node.define("grpc", {"addresses": {"grpc": bridge}})
+    node.start()
+    with socket.socket(type=socket.SOCK_DGRAM) as rival:
+        ip_freebind = 15
+        rival.setsockopt(socket.SOL_IP, ip_freebind, 1)
+        rival.bind(("172.17.0.1", 8600))
+        add_bridge("docker0", "172.17.0.1/16")
+        until("a failure", lambda: "in use" in str(node.get("/v1/agent/jobs")))
+    node.until_log("listener=addresses.dns address=172.17.0.1")
+    equal(status_of("172.17.0.1", "GET", "/v1/status/leader"), 200, "HTTP")
+    for over_tcp in False, True:
+        answer = resolve("172.17.0.1", "consul.service.consul", "A", over_tcp)
+        equal(answer.data("A"), ["10.66.0.1"], "DNS")
+    with socket.create_connection(("172.17.0.1", 8502), 30) as client:
+        client.sendall(PREFACE + frame(SETTINGS, 0, 0))
+        equal(receive(client, 9)[3], SETTINGS, "the first frame of gRPC")
+
+    add_bridge("custom", "10.0.0.1/8")
+    equal(node.restart().get("/v1/status/leader"), "10.66.0.1:8300", "address")
 
 
 main()

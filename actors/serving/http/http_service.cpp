@@ -96,8 +96,11 @@ status http_service::open(const agent_config& config) {
   limit_connections(config.limits);
   excess_counts_ = std::make_shared<io::connection_counts>(
       excess_connections_per_client_max);
-  has_https_ = !config.addresses.https.empty();
-  has_grpc_tls_ = !config.addresses.grpc_tls.empty();
+  const auto& templates = config.addresses.listener_templates;
+  has_https_ =
+      !config.addresses.https.empty() || templates.contains("addresses.https");
+  has_grpc_tls_ = !config.addresses.grpc_tls.empty() ||
+                  templates.contains("addresses.grpc_tls");
   if (auto ok = configure(config.tls); !ok)
     return ok;
   if (auto ok = open_some(config, false); !ok)
@@ -184,6 +187,18 @@ void http_service::start(caf::actor_system& system,
     log::info("agent: Started {}", one);
   for (auto& one : listeners_)
     one->start(*loops_.front().on);
+}
+
+status http_service::listen(const std::string& address, int port,
+                            bool is_secure) {
+  auto listener = io::listener::tcp(
+      address, port, [this, is_secure](int socket, std::string peer) {
+        on_socket(socket, std::move(peer), is_secure);
+      });
+  if (!listener)
+    return listener.failure();
+  listeners_.emplace_back(*std::move(listener))->start(*loops_.front().on);
+  return {};
 }
 
 void http_service::stop() {

@@ -44,6 +44,9 @@ public:
     limits_own_host_ = limits.has_http_max_conns;
   }
 
+  /// Adds a TCP listener after `start`; not concurrently with `stop`.
+  status listen(const std::string& address, int port, bool is_secure);
+
   /// Stops accepting; on the first lane's thread.
   void stop();
 

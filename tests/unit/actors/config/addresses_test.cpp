@@ -1,5 +1,7 @@
 #include "actors/config/addresses.hpp"
 
+#include "actors/config/own_interface.hpp"
+
 #include <doctest/doctest.h>
 
 #include <net/if.h>
@@ -71,6 +73,28 @@ TEST_CASE("no private address, or several, ask for a decision") {
   CHECK(two.failure().text ==
         "Multiple private IPv4 addresses found. Please configure one with "
         "'bind' and/or 'advertise'.");
+}
+
+TEST_CASE("new interfaces do not change the advertised address") {
+  const interface_address own{"eth1", "10.66.0.1", 24};
+  const interface_address docker{"docker0", "172.17.0.1", 16};
+  const interface_address compose{"br-0123456789ab", "172.18.0.1", 16};
+  const interface_address vpn{"wg0", "10.0.0.1", 8, IFF_UP, true};
+  for (const char* bind : {"{{ GetPrivateIP }}", "0.0.0.0"}) {
+    auto advertised = [&](std::vector<interface_address> all,
+                          const char* last_used) {
+      config_draft draft;
+      draft.addresses.bind = bind;
+      rank_interfaces(all, last_used);
+      return resolve_addresses(draft, all) ? draft.config.addresses.advertise
+                                           : "an error";
+    };
+    CHECK(advertised({docker, compose, own}, "") == own.address);
+    CHECK(advertised({docker, vpn, own}, "eth1") == own.address);
+    CHECK(advertised({docker, own}, "renamed") == own.address);
+    CHECK(advertised({docker}, "") == docker.address);
+    CHECK(advertised({docker}, "eth1") == "an error");
+  }
 }
 
 TEST_CASE("a machine without a network advertises its own address") {
