@@ -1,5 +1,7 @@
 #include "actors/probes/docker_engine.hpp"
 
+#include "http/json/members.hpp"
+#include "http/options.hpp"
 #include "http/uri.hpp"
 
 #include <boost/json.hpp>
@@ -13,6 +15,9 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t frame_head_bytes = 8;
+// The minor versions of the API whose formats the agent follows.
+constexpr std::uint64_t api_minor_min = 24;
+constexpr std::uint64_t api_minor_max = 52;
 
 result<json::object> read_object(std::string_view text) {
   json::error_code problem;
@@ -54,6 +59,25 @@ result<docker_engine> find_docker(std::string_view host,
     rest.remove_suffix(1);
   found.url = (is_secret ? "https://" : "http://") + std::string(rest);
   return found;
+}
+
+result<std::string> negotiate_docker_version(std::string_view body) {
+  auto object = read_object(body);
+  const json::value fields = object ? *std::move(object) : json::object();
+  auto minor_of = [&](const char* field) -> std::uint64_t {
+    const auto version = http::text_of(fields, field);
+    const auto minor =
+        http::parse_uint(version.starts_with("1.") ? version.substr(2) : "");
+    return minor ? *minor : 0;
+  };
+  const auto newest = minor_of("ApiVersion");
+  if (newest < api_minor_min)
+    return fail(errc::unsupported, "the engine does not offer API version 1." +
+                                       std::to_string(api_minor_min) +
+                                       " or later");
+  // An engine rejects versions below its minimum, and these fields are stable.
+  return "/v1." + std::to_string(std::max(std::min(newest, api_minor_max),
+                                          minor_of("MinAPIVersion")));
 }
 
 std::string exec_create_path(std::string_view container) {

@@ -26,6 +26,9 @@ result<docker_engine> find_docker(std::string_view host,
                                   std::string_view tls_verify,
                                   std::string_view cert_path);
 
+/// The path prefix for all other requests, from the body of GET /version.
+result<std::string> negotiate_docker_version(std::string_view body);
+
 /// The longest response about an execution, in bytes: the engine repeats the
 /// arguments in it.
 inline constexpr std::size_t docker_answer_bytes_max = 256 * 1024;

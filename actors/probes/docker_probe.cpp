@@ -147,9 +147,10 @@ private:
 
 class docker_run final : public docker_transfer {
 public:
-  docker_run(std::shared_ptr<http_prober::driver> with,
+  docker_run(const std::shared_ptr<http_prober::driver>& with,
              docker_probe_options options, probe_callback done)
-      : docker_transfer(std::move(with), options.timeout, std::move(done)),
+      : docker_transfer(with, options.timeout, std::move(done)),
+        shared_version_(with, &with->docker_version),
         options_(std::move(options)), output_(options_.output_max_size) {}
 
 protected:
@@ -159,16 +160,22 @@ protected:
     if (!prepare_for_engine())
       return fail(failed("failed to prepare the HTTP request"));
     set_all();
-    post(exec_create_path(options_.container), exec_create_body(options_.args));
+    if (const auto& version = *shared_version_)
+      create(*version);
+    else
+      negotiate();
   }
 
   void on_transfer_end(CURLcode code) override {
     long status = 0;
     curl().easy_getinfo(easy(), CURLINFO_RESPONSE_CODE, &status);
+    if (step_ == step::negotiate)
+      return on_version(code == CURLE_OK);
     // The engine hangs up on its own when a program has ended.
     if (code != CURLE_OK && !(step_ == step::start && status == 200))
       return fail(failed(reason(code)));
     switch (step_) {
+    case step::negotiate:
     case step::create:
       return on_created(status);
     case step::start:
@@ -192,7 +199,7 @@ protected:
   }
 
 private:
-  enum class step { create, start, inspect };
+  enum class step { negotiate, create, start, inspect };
 
   void set_all() {
     append(headers_, "Content-Type: application/json");
@@ -208,10 +215,36 @@ private:
 
   void ask(const std::string& path) {
     answer_.clear();
-    send_to(path);
+    send_to(version_ + path);
+  }
+
+  void negotiate() {
+    step_ = step::negotiate;
+    has_negotiated_ = true;
+    version_.clear();
+    set(CURLOPT_HTTPGET, 1L);
+    ask("/version");
+  }
+
+  // A proxy may allow only the exec requests, which also work without a
+  // version.
+  void on_version(bool has_response) {
+    const auto negotiated = negotiate_docker_version(answer_);
+    const auto version = negotiated ? *negotiated : std::string();
+    *shared_version_ = has_response ? std::optional(version) : std::nullopt;
+    create(version);
+  }
+
+  void create(const std::string& version) {
+    step_ = step::create;
+    version_ = version;
+    post(exec_create_path(options_.container), exec_create_body(options_.args));
   }
 
   void on_created(long status) {
+    // The engine may have been upgraded or downgraded.
+    if (status == 400 && !has_negotiated_)
+      return negotiate();
     if (status != 201)
       return refuse(status);
     auto id = read_exec_id(answer_);
@@ -301,6 +334,9 @@ private:
     return size; // what is too long cannot be parsed
   }
 
+  std::shared_ptr<std::optional<std::string>> shared_version_;
+  std::string version_;
+  bool has_negotiated_ = false;
   docker_probe_options options_;
   step step_ = step::create;
   std::string exec_;

@@ -148,6 +148,9 @@ public:
     return intricate_.contains(url);
   }
 
+  /// The API version that Docker checks have negotiated, as a path prefix.
+  std::optional<std::string> docker_version;
+
   /// Cancels all runs. Nothing may be added afterwards.
   void shut();
 

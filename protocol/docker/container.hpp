@@ -2,6 +2,7 @@
 
 // What the Docker engine reports about containers.
 
+#include "protocol/base/wall_time.hpp"
 #include "protocol/model/records.hpp"
 
 #include <memory>
@@ -32,7 +33,6 @@ struct container {
   health_state health = health_state::none;
   span health_interval = std::chrono::seconds(30);
   int stop_signal = term_signal;
-  std::optional<span> stop_timeout;
   bool uses_host_network = false;
   std::string address;
   std::vector<exposed_port> ports;
@@ -46,15 +46,20 @@ struct event {
   kind what = kind::changed;
   std::string container_id;
   int signal = 0;
+  wall_ns time = 0; // by the engine's clock; 0 if unknown
   bool operator==(const event&) const = default;
 };
+
+using container_map = std::map<std::string, std::shared_ptr<const container>>;
 
 /// The containers that can serve requests.
 struct snapshot {
   /// By ID. Null if the container has not been inspected yet.
-  std::map<std::string, std::shared_ptr<const container>> containers;
+  container_map containers;
   /// False until the first listing: a missing container may be running.
   bool is_complete = false;
+  /// Those that still run after their stop signal, and must not serve.
+  container_map stopping = {};
   bool operator==(const snapshot&) const = default;
 };
 

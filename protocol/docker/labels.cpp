@@ -105,6 +105,19 @@ std::optional<model::service_address> endpoint_of(const container& source,
   return best;
 }
 
+// As in Registrator, only the first kind of check applies. Running the others
+// too could fail an instance that has always been healthy.
+std::string ignored_checks(string_map settings) {
+  std::vector<std::string> labels;
+  for (const std::string kind : {"http", "https", "ttl", "tcp", "grpc"})
+    if (take_flag(settings, ("check_" + kind).c_str()))
+      labels.push_back("SERVICE_CHECK_" + upper_case(kind));
+  if (labels.size() < 2)
+    return {};
+  const std::vector ignored(labels.begin() + 1, labels.end());
+  return labels.front() + " overrides " + join_with(ignored, " and ");
+}
+
 // The result has no kind if the settings define no check.
 result<model::check_definition> take_check(string_map& settings,
                                            const model::service& instance) {
@@ -191,6 +204,7 @@ result<container_service> service_at(const container& source,
                   (port.protocol == "tcp" ? "" : ":" + port.protocol);
   if (port.protocol != "tcp")
     instance.tags.push_back(port.protocol);
+  service.warning = ignored_checks(settings);
   auto check = take_check(settings, instance);
   if (!check)
     return check.failure();

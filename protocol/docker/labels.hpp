@@ -30,6 +30,7 @@ struct host_settings {
 struct container_service {
   model::service_definition definition;
   bool has_default_id = true;
+  std::string warning; // about labels without effect
 };
 
 /// Empty if the container names no service.

@@ -117,6 +117,45 @@ void mirror_health(const wanted_service& wanted,
 
 } // namespace
 
+void reconciler::record_stops(const snapshot& engine, const host_settings& host,
+                              service_changes& changes) {
+  // A container's signals count only once it has been inspected.
+  std::erase_if(saved_.stopping, [&](const auto& entry) {
+    const auto running = engine.containers.find(entry.first);
+    return running == engine.containers.end()
+               ? !engine.stopping.contains(entry.first)
+               : running->second != nullptr;
+  });
+  for (const auto& [id, source] : engine.stopping)
+    if (auto services = services_of(id, *source, host);
+        services && !services->empty()) {
+      saved_.stopping[id] = source->started_at;
+      changes.stops[source->name] = "its services stay deregistered";
+    }
+}
+
+void reconciler::record_maintenance(const model::local_state& local,
+                                    service_changes& changes) {
+  auto& records = saved_.maintenance;
+  std::erase_if(records, [&](const auto& record) {
+    return local.services.contains(record.service_id);
+  });
+  for (const auto& id : changes.removals)
+    if (auto check = local.checks.find(model::service_maintenance_prefix + id);
+        check != local.checks.end())
+      records.push_back({owner_of(local.services.at(id)), id,
+                         check->second.definition.open().notes.substr(
+                             0, maintenance_reason_bytes_max)});
+  if (records.size() > maintenance_records_max)
+    records.erase(records.begin(), records.end() - maintenance_records_max);
+  for (auto& added : changes.registrations)
+    for (const auto& record : records)
+      if (const auto& instance = added.definition.service;
+          record.service_id == instance.id &&
+          record.container_id == meta_value(instance, container_key))
+        added.maintenance_reason = record.reason;
+}
+
 service_changes reconciler::compare(const snapshot& engine,
                                     const host_settings& host,
                                     const model::local_state& local) {
@@ -149,6 +188,8 @@ service_changes reconciler::compare(const snapshot& engine,
       changes.problems[claim.source->name] = std::move(conflict);
       continue;
     }
+    if (!claim.service.warning.empty())
+      changes.warnings[claim.source->name] = claim.service.warning;
     if (existing) {
       mirror_health(claim, local, changes);
       if (!definition.checks.empty() &&
@@ -158,8 +199,10 @@ service_changes reconciler::compare(const snapshot& engine,
     if (existing ? !is_current(definition, existing->definition, local)
                  : !expiring_.contains(id))
       changes.registrations.push_back(
-          {claim.source->name, std::move(definition)});
+          {claim.source->name, std::move(definition), {}});
   }
+  record_stops(engine, host, changes);
+  record_maintenance(local, changes);
   return changes;
 }
 

@@ -1,15 +1,37 @@
 #include "protocol/docker/tracker.hpp"
 
+#include <algorithm>
+#include <utility>
+
 namespace praetor::docker {
 
-std::optional<instant> tracker::entry::stop_deadline() const {
-  if (!details)
-    return std::nullopt;
-  for (const int signal : {kill_signal, details->stop_signal})
-    if (auto sent = signals.find(signal); sent != signals.end())
-      return sent->second + stop_margin +
-             details->stop_timeout.value_or(assumed_stop_timeout);
-  return std::nullopt;
+bool tracker::entry::is_of_earlier_run(wall_ns time) const {
+  if (!details || time == 0)
+    return false;
+  const auto start = parse_rfc3339(details->started_at);
+  return start && time < *start;
+}
+
+bool tracker::entry::is_stopping() const {
+  return details && std::ranges::any_of(signals, [this](const auto& sent) {
+           return (sent.first == kill_signal ||
+                   sent.first == details->stop_signal) &&
+                  !is_of_earlier_run(sent.second);
+         });
+}
+
+tracker::tracker(const model::string_map& stopping) {
+  for (const auto& [id, started_at] : stopping) {
+    auto details = std::make_shared<container>();
+    details->started_at = started_at;
+    entries_[id] = {std::move(details), {{kill_signal, 0}}};
+  }
+}
+
+void tracker::remove(const std::string& id) {
+  has_removal_ |= entries_.erase(id) > 0;
+  queued_.erase(id);
+  inspection_errors_.erase(id);
 }
 
 engine_requests tracker::take_requests(instant now) {
@@ -23,12 +45,17 @@ engine_requests tracker::take_requests(instant now) {
                            take_if_due(next_listing_)};
   if (!is_subscribed_ || !has_listed_)
     return requests;
-  for (auto& [id, tracked] : entries_)
-    if (inspecting_.size() < inspections_max && !inspecting_.contains(id) &&
-        take_if_due(tracked.next_inspection)) {
-      tracked.has_new_event = false;
-      inspecting_.insert(id);
-      requests.inspections.push_back(id);
+  if (take_if_due(next_retry_))
+    for (const auto& [id, cause] : inspection_errors_)
+      queued_.insert(id);
+  for (auto id = queued_.begin();
+       id != queued_.end() && inspecting_.size() < inspections_max;)
+    if (inspecting_.insert(*id).second) {
+      entries_.at(*id).has_new_event = false;
+      requests.inspections.push_back(*id);
+      id = queued_.erase(id);
+    } else {
+      ++id;
     }
   return requests;
 }
@@ -47,17 +74,19 @@ void tracker::on_disconnected(const error& cause, instant now) {
   last_error_ = cause.text;
 }
 
-void tracker::on_event(const event& change, instant now) {
-  if (change.what == event::kind::exited) {
-    entries_.erase(change.container_id);
-    return;
-  }
+void tracker::on_event(const event& change) {
   auto& tracked = entries_[change.container_id];
-  tracked.next_inspection = instant::min();
+  queued_.insert(change.container_id);
+  if (tracked.is_of_earlier_run(change.time))
+    return;
   if (change.what == event::kind::signaled) {
-    tracked.signals[change.signal] = now;
+    tracked.signals[change.signal] = change.time;
+    has_removal_ |= tracked.is_stopping();
     return;
   }
+  // Without details, only an inspection can tell that the exit is no old one.
+  if (change.what == event::kind::exited && tracked.details)
+    return remove(change.container_id);
   tracked.has_new_event = true;
   if (change.what == event::kind::started)
     tracked = {};
@@ -69,12 +98,12 @@ void tracker::on_listing(const result<std::vector<std::string>>& ids,
   last_error_ = ids ? "" : "failed to list containers: " + ids.failure().text;
   if (!ids)
     return;
-  has_listed_ = true;
+  has_update_ |= !std::exchange(has_listed_, true);
   for (const auto& id : *ids)
     entries_.try_emplace(id);
   // An unlisted container may have started after the listing was made.
   for (auto& [id, tracked] : entries_)
-    tracked.next_inspection = instant::min();
+    queued_.insert(id);
 }
 
 void tracker::on_inspection(const std::string& id, result<container> found,
@@ -85,37 +114,42 @@ void tracker::on_inspection(const std::string& id, result<container> found,
     return;
   auto& tracked = position->second;
   if (!found && found.failure().code != errc::not_found) {
-    tracked.last_error = found.failure().text;
-    tracked.next_inspection = now + retry_interval;
+    inspection_errors_[id] = found.failure().text;
+    next_retry_ = std::min(next_retry_, now + retry_interval);
     return;
   }
-  if (!found || !found->is_running) {
-    entries_.erase(position);
+  if (!found || !found->is_running)
+    return remove(id);
+  inspection_errors_.erase(id);
+  if (tracked.details && *tracked.details == *found)
     return;
-  }
-  tracked.last_error.clear();
-  if (tracked.stop_deadline().value_or(instant::max()) <= now ||
-      (tracked.details && tracked.details->started_at != found->started_at))
-    tracked.signals.clear();
-  if (!tracked.details || *tracked.details != *found)
-    tracked.details = std::make_shared<const container>(*std::move(found));
-  tracked.next_inspection = tracked.stop_deadline().value_or(instant::max());
+  if (tracked.details && tracked.details->started_at != found->started_at)
+    std::erase_if(tracked.signals,
+                  [](const auto& sent) { return sent.second == 0; });
+  tracked.details = std::make_shared<const container>(*std::move(found));
+  has_update_ = true;
 }
 
 snapshot tracker::serving() const {
   snapshot current{{}, has_listed_};
   for (const auto& [id, tracked] : entries_)
-    if (!tracked.stop_deadline())
-      current.containers.emplace(id, tracked.details);
+    (tracked.is_stopping() ? current.stopping : current.containers)
+        .emplace(id, tracked.details);
   return current;
 }
 
+bool tracker::take_change() {
+  if (!has_removal_ && (!has_update_ || queued_.size() >= inspections_max))
+    return false;
+  has_removal_ = has_update_ = false;
+  return true;
+}
+
 std::string tracker::problem() const {
-  if (last_error_.empty())
-    for (const auto& [id, tracked] : entries_)
-      if (!tracked.last_error.empty())
-        return "failed to inspect container " + id + ": " + tracked.last_error;
-  return last_error_;
+  if (!last_error_.empty() || inspection_errors_.empty())
+    return last_error_;
+  const auto& [id, cause] = *inspection_errors_.begin();
+  return "failed to inspect container " + id + ": " + cause;
 }
 
 } // namespace praetor::docker

@@ -379,6 +379,10 @@ def docker_stand_in(binary, home):
         engine.containers["good"] = (b"slow\n", None)  # None: still running
         engine.containers["good"] = (b"back\n", 0)
         until_states(node, good="passing")
+        for version in "1.41", "1.45":
+            engine.version = version
+            engine.containers["good"] = (version.encode(), 0)
+            until_output(node, "good", version)
 
 
 @test("without a Docker engine the check says so")

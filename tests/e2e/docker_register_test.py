@@ -9,7 +9,7 @@ import queue
 import socketserver
 import threading
 
-from node import check, equal, main, test, until
+from node import Node, check, equal, main, test, until
 from secure_site import Site
 
 
@@ -35,6 +35,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def stream_events(self):
         events = self.server.events = queue.Queue()
+        for event in self.server.history if "since=" in self.path else []:
+            events.put(event)
         with contextlib.suppress(OSError):
             self.send_response_only(200)
             self.end_headers()
@@ -50,13 +52,16 @@ class MockEngine(socketserver.ThreadingUnixStreamServer):
         super().__init__(str(path), Handler)
         self.containers = {}
         self.events = queue.Queue()
+        self.history = []
         self.is_broken = False
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def emit(self, action, name, **attributes):
         # Longer than one read of the agent.
         actor = {"ID": name, "Attributes": {"label": "x" * 9000, **attributes}}
-        self.events.put({"Type": "container", "Action": action, "Actor": actor})
+        event = {"Type": "container", "Action": action, "Actor": actor}
+        self.history.append(event)
+        self.events.put(event)
 
     def run(self, name, port, *variables):
         binding = {"HostIp": "", "HostPort": str(port)}
@@ -75,7 +80,7 @@ class MockEngine(socketserver.ThreadingUnixStreamServer):
 
 def until_ports(host, *ports):
     def found():
-        records = host.dns("web.service.consul", "SRV").data("SRV")
+        records = host.dns("web.service.consul", "SRV", True).data("SRV")
         return tuple(port for port, _ in records)
 
     until(f"DNS has the ports {ports}", lambda: found() == ports)
@@ -129,6 +134,38 @@ def _(binary, home):
     host.override(docker=settings).cli("reload").ok()
     until_ports(host, 1)
     equal(host.stop(), 0, "the exit code")
+
+
+@test("stops and maintenance mode outlast restarts of agent and container")
+def _(binary, home):
+    engine = MockEngine(home / "docker.sock")
+    for port, name in enumerate(("draining", "serviced", "late", "stays"), 1):
+        engine.run(name, port, f"SERVICE_ID={name}")
+    engine.run("two", 9, "SERVICE_CHECK_TTL=1h", "SERVICE_CHECK_TCP=true")
+    config = {"server": True, "bootstrap": True, "docker": {"register": True}}
+    host = Node(binary, config=config, data_dir=home / "data")
+    host.environment["DOCKER_HOST"] = f"unix://{home}/docker.sock"
+    until_ports(host.start(), 1, 2, 3, 4)
+    until_job_error(host, "two: SERVICE_CHECK_TTL overrides SERVICE_CHECK_TCP")
+    host.cli("maint", "-enable", "-service=serviced", "-reason=repair").ok()
+    engine.emit("kill", "draining", signal="15")
+    engine.emit("kill", "serviced", signal="15")
+    saved = home / "data" / "docker-containers"
+    until("saved", lambda: saved.exists() and b"repair" in saved.read_bytes())
+    host.stop()
+
+    engine.history.clear()
+    engine.emit("kill", "late", signal="15")
+    until_job_error(host.start(), "draining: its services stay deregistered")
+    until_ports(host, 4)
+    engine.emit("die", "serviced")
+    engine.emit("start", "serviced")
+    mode = host.until_check("_service_maintenance:serviced", "critical")
+    equal(mode["Notes"], "repair", "the reason")
+    (instance,) = host.get("/v1/catalog/service/web?filter=ServicePort==2")
+    equal(mode["CreateIndex"], instance["CreateIndex"], "the check's index")
+    host.cli("maint", "-disable", "-service=serviced").ok()
+    until_ports(host, 2, 4)
 
 
 if __name__ == "__main__":

@@ -67,6 +67,8 @@ def engine(binary, home):
         raise Skipped("no network of its own: " +
                       os.strerror(ctypes.get_errno()))
     succeed("mount", "--make-rprivate", "/")
+    # Otherwise the engine would use the host's containerd.
+    succeed("mount", "-t", "tmpfs", "tmpfs", "/run")
     succeed("ip", "link", "set", "lo", "up")
     docker = Engine(home)
     with running("dockerd", "-H", docker.socket, f"--data-root={home}/data",

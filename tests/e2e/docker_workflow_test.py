@@ -21,6 +21,7 @@ from builds import (
     succeed,
 )
 from enrolled import Host
+from hashicorp import install
 from node import LIBC, Node, Skipped, check, equal, main, test, until
 
 NEW_NETWORK_AND_MOUNTS = 0x40020000
@@ -119,6 +120,9 @@ class Trial:
         identity = {"ServiceIdentities": [{"ServiceName": "web"}]}
         created = self.server.admin("PUT", "/v1/acl/token", identity)
         self.token = created.ok().json()["SecretID"]
+        policy = {"Policies": [{"Name": "global-management"}]}
+        created = self.server.admin("PUT", "/v1/acl/token", policy)
+        self.operator = created.ok().json()["SecretID"]
         self.host = Host(
             binary,
             "host",
@@ -137,13 +141,15 @@ class Trial:
             row["ServiceID"].split(":")[1]: row["CreateIndex"] for row in rows
         }
 
-    def expect(self, names):
+    def expect(self, names, hostnames=None):
         until(f"{names} registered", lambda: set(self.catalog()) == set(names))
         until(f"{names} in DNS", lambda: len(self.records()) == len(names))
-        until(
-            f"{names} behind nginx",
-            lambda: {balanced_response() for _ in range(20)} == set(names),
-        )
+        bodies = set(hostnames or names)
+        if bodies:
+            until(
+                f"{names} behind nginx",
+                lambda: {balanced_response() for _ in range(20)} == bodies,
+            )
 
     def scale_and_stop(self):
         docker = self.docker
@@ -163,10 +169,51 @@ class Trial:
         self.expect(["w1", "w2"])
         docker("unpause", "w3")
         self.expect(["w1", "w2", "w3"])
-        with self.in_background("stop", "-t", "60", "w3") as stop:
+        with self.in_background("stop", "-t", "600", "w3") as stop:
             self.expect(["w1", "w2"])
+            self.host.restart()
+            self.expect_stop("w3")
             check(stop.poll() is None, "w3 left only at the end of its stop")
             docker("kill", "w3")
+
+    def expect_stop(self, name):
+        def jobs():
+            headers = {"X-Consul-Token": self.operator}
+            return self.host.http("GET", "/v1/agent/jobs", None, headers).text
+
+        until(f"{name} is stopping", lambda: f"{name}: its services" in jobs())
+        until(f"{name} has left", lambda: name not in self.catalog())
+
+    def restart_in_maintenance(self):
+        path = "/v1/agent/service/maintenance/host:w4:80?enable="
+        headers = {"X-Consul-Token": self.token}
+        self.host.put(path + "true", headers=headers)
+        index = self.catalog()["w4"]
+        self.docker("restart", "w4")
+        until("w4 returns", lambda: self.catalog().get("w4", 0) > index)
+        checks = self.server.admin("GET", "/v1/health/checks/web").ok().text
+        check("_service_maintenance:host:w4" in checks, "maintenance has ended")
+        self.host.put(path + "false", headers=headers)
+        self.expect(["w1", "w2", "w4"])
+
+    def use_compose(self, program):
+        example = re.findall(r"(?s)```yaml\n(.*?)```", MANUAL.read_text())[0]
+        file = self.docker.home / "compose.yaml"
+        file.write_text(example)
+        self.docker("tag", "web", "example/web")
+        up = ("up", "-d", "--pull=never")
+        for count, *words in (
+            (3, *up, "--scale=web=3"),
+            (1, *up, "--scale=web=1"),
+            (1, *up, "--force-recreate"),
+            (1, "restart"),
+            (0, "down"),
+        ):
+            command = (program, "-p", "shop", "-f", file, *words)
+            succeed(*command, seconds=90, DOCKER_HOST=self.docker.socket)
+            names = self.docker("ps", "--format={{.Names}}").split()
+            equal(len(names), count, "containers")
+            self.expect(names, self.docker("ps", "-q").split())
 
     def in_background(self, *words):
         log = self.docker.home / "command.log"
@@ -190,6 +237,12 @@ class Trial:
 
     def restart_agent(self):
         self.docker("start", "w3")
+        self.expect(["w1", "w2", "w3"])
+        self.host.kill()
+        self.docker("kill", "--signal=WINCH", "w3")
+        self.host.start()
+        self.expect_stop("w3")
+        self.docker("restart", "-t", "0", "w3")
         self.expect(["w1", "w2", "w3"])
         self.host.kill()
         self.docker("rm", "-f", "w3")
@@ -235,6 +288,7 @@ def _(binary, home):
     need("dockerd", "docker", "ip", "iptables", "nginx")
     consul_template = go_build(home, CONSUL_TEMPLATE, "build")
     web = go_build(home, "./web", "build", CGO_ENABLED="0")
+    compose = install("docker-compose", home) / "bin" / "docker-compose"
     if LIBC.unshare(NEW_NETWORK_AND_MOUNTS) != 0:
         raise Skipped("failed to create namespaces")
     succeed("mount", "--make-rprivate", "/")
@@ -259,6 +313,7 @@ def _(binary, home):
             "-exec-reload-signal=SIGHUP",
             log=home / "balancer.log",
         ):
+            trial.use_compose(compose)
             trial.scale_and_stop()
             for event in "kill", "die":
                 delays = [trial.removal_ms(event) for _ in range(10)]
@@ -267,6 +322,7 @@ def _(binary, home):
                     f"median {statistics.median(delays):.0f} ms"
                 )
             trial.restart_agent()
+            trial.restart_in_maintenance()
             trial.restart_engine()
             trial.use_container_address()
 

@@ -6,7 +6,7 @@ import socket
 import subprocess
 
 from node import Node, contains, equal, main, random_address, test, until
-from peers import Web
+from peers import Http2, Web
 
 # What RestrictAddressFamilies does, for this one protocol.
 NO_SOCK_DIAG = """
@@ -45,6 +45,12 @@ def follows_listener(binary):
             url = f"http://localhost:{web.port}"
             register(node, "post", HTTP=url, Method="POST")
         node.until_check("post", "critical")
+        with Http2() as grpc:
+            register(node, "grpc", GRPC=f"{grpc.target}/shop")
+            address = grpc.socket.getsockname()
+        node.until_check("grpc", "critical")
+        with Http2(address=address):
+            node.until_check("grpc", "passing")
         equal(len(healthy.requests), 1, "probes of the healthy service")
 
 

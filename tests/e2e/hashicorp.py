@@ -15,6 +15,7 @@ PACKAGES = {
     "vault": ["vault=2.0.1"],
     "terraform": ["terraform=1.15.5", "terraform-provider-consul=2.23.0"],
     "weed": ["seaweedfs=4.18"],
+    "docker-compose": ["docker-compose=5.5.1"],
 }
 
 

@@ -48,6 +48,19 @@ def install(machine, commands=None):
             equal(got.out.splitlines(), command.expected, command.text)
 
 
+def check_early_probes(machine):
+    """The sandboxed agent sees the listener of another user come and go."""
+    machine.run("""curl -f -X PUT 127.0.0.1:8500/v1/agent/check/register -d '{
+        "Name": "early", "TCP": "127.0.0.2:8500", "Interval": "1000h"}'""").ok()
+    start = ("systemd-run --unit=listener praetor agent -dev "
+             "-bind=127.0.0.2 -client=127.0.0.2")
+    for command, status in ((start, "passing"),
+                            ("systemctl stop listener", "critical")):
+        machine.run(command).ok()
+        read = f"curl 127.0.0.1:8500/v1/health/state/{status}"
+        until(status, lambda read=read: '"early"' in machine.run(read).out)
+
+
 @test("the manual leads from the package to a service that is found by name")
 def newcomer(binary):
     equal(documented_commands()[0].text, "scripts/package deb",
@@ -58,6 +71,7 @@ def newcomer(binary):
               "the user of the service")
         machine.run("systemd-analyze verify praetor.service").ok()
         machine.run("praetor validate /etc/praetor.d").ok()
+        check_early_probes(machine)
 
 
 @test("an upgrade keeps the data, and a purge leaves nothing")

@@ -112,10 +112,11 @@ class Listener(contextlib.AbstractContextManager):
 
     protocols = ()
 
-    def __init__(self, certificates=None):
+    def __init__(self, certificates=None, address=None):
         self.context = (certificates.context(*self.protocols)
                         if certificates else None)
-        self.socket = socket.create_server((random_address(), 0), backlog=16)
+        self.socket = socket.create_server(address or (random_address(), 0),
+                                           backlog=16)
         host, port = self.socket.getsockname()
         self.target = f"{host}:{port}"
         threading.Thread(target=self.accept, daemon=True).start()
@@ -165,11 +166,11 @@ class Http2(Listener):
 
     protocols = ("h2",)
 
-    def __init__(self, certificates=None):
+    def __init__(self, certificates=None, address=None):
         self.answers_pings = True
         self.serving = 1  # 2: not serving
         self.services = []
-        super().__init__(certificates)
+        super().__init__(certificates, address)
 
     def serve(self, client):
         if receive(client, len(PREFACE)) != PREFACE:
@@ -221,6 +222,7 @@ class Engine(contextlib.AbstractContextManager):
 
     def __init__(self, path):
         self.containers = {}
+        self.version = None  # if set, requests must have it
         self.asked = []
         engine = self
 
@@ -254,6 +256,11 @@ class Engine(contextlib.AbstractContextManager):
                          kwargs={"poll_interval": 0.05}, daemon=True).start()
 
     def reply(self, path):
+        if path == ["version"]:
+            body = json.dumps({"ApiVersion": self.version}).encode()
+            return (200, body) if self.version else (403, b"")
+        if self.version and path.pop(0) != f"v{self.version}":
+            return 400, b'{"message":"unsupported version"}'
         name = path[1].removeprefix("run-of-")
         if name not in self.containers:
             return 404, b'{"message":"no such container"}\n'

@@ -16,13 +16,8 @@ using http::member_of;
 using http::text_of;
 using http::truth_of;
 
-// The minor versions of the API whose formats this file follows.
-constexpr int api_minor_min = 24;
-constexpr int api_minor_max = 52;
 constexpr int port_max = 65535;
 constexpr int realtime_signal_min = 34;
-// Also replaces a negative stop timeout, which means no limit.
-constexpr std::uint64_t stop_seconds_max = 3600;
 
 boost::json::value parse_or_null(std::string_view text) {
   auto json = http::parse_json(text);
@@ -119,28 +114,9 @@ void decode_config(const boost::json::value& config, container& decoded) {
       interval > 0)
     decoded.health_interval = std::min<span>(std::chrono::nanoseconds(interval),
                                              std::chrono::hours(1));
-  if (member_of(config, "StopTimeout").is_number())
-    decoded.stop_timeout = std::chrono::seconds(
-        std::min(http::number_of(config, "StopTimeout"), stop_seconds_max));
 }
 
 } // namespace
-
-result<std::string> negotiate_version(std::string_view body) {
-  const auto json = parse_or_null(body);
-  auto minor_of = [&](const char* field) {
-    auto version = text_of(json, field);
-    return version.starts_with("1.") ? number_up_to(version.substr(2), 999) : 0;
-  };
-  const int newest = minor_of("ApiVersion");
-  if (newest < api_minor_min)
-    return fail(errc::unsupported, "the engine does not offer API version 1." +
-                                       std::to_string(api_minor_min) +
-                                       " or later");
-  // An engine rejects versions below its minimum, and these fields are stable.
-  return "/v1." + std::to_string(std::max(std::min(newest, api_minor_max),
-                                          minor_of("MinAPIVersion")));
-}
 
 result<std::vector<std::string>> decode_listing(std::string_view body) {
   const auto json = parse_or_null(body);
@@ -189,6 +165,7 @@ result<std::optional<event>> decode_event(std::string_view line) {
   const auto& actor = member_of(json, "Actor");
   const auto& attributes = member_of(actor, "Attributes");
   event change;
+  change.time = static_cast<wall_ns>(http::number_of(json, "timeNano"));
   if (type == "container")
     change.container_id = text_of(actor, "ID");
   else if (type == "network" && action.ends_with("connect"))

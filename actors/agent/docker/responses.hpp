@@ -8,8 +8,6 @@
 
 namespace praetor::docker {
 
-/// The path prefix for all other requests, from the body of GET /version.
-result<std::string> negotiate_version(std::string_view body);
 /// The IDs in the body of GET /containers/json.
 result<std::vector<std::string>> decode_listing(std::string_view body);
 /// The body of GET /containers/ID/json.

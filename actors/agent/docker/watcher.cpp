@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/sender.hpp"
 #include "actors/messages/job_board.hpp"
+#include "actors/probes/docker_engine.hpp"
 #include "actors/probes/http_probe.hpp"
 #include "http/uri.hpp"
 #include "protocol/docker/tracker.hpp"
@@ -33,7 +34,6 @@ struct docker_watcher_state {
   std::uint64_t next_call = 1;
   std::string version_prefix;
   std::string problem; // as last logged
-  docker::snapshot delivered;
   std::optional<caf::typed_response_promise<docker::snapshot>> watch;
 
   instant now() const { return context->time->now(); }
@@ -83,14 +83,21 @@ void subscribe_to_engine(docker_watcher_ptr self,
                            : named("failed to read events", rest.failure()));
   };
   const auto filter = http::encode_query(R"({"type":["container","network"]})");
-  call_engine(self, "/events?filters=" + filter, on_end, true);
+  const auto since = std::chrono::milliseconds(self->state.context->wall_ms()) -
+                     docker::event_replay_period;
+  call_engine(
+      self,
+      fmt::format("/events?filters={}&since={}", filter,
+                  std::max<std::int64_t>(since / std::chrono::seconds(1), 1)),
+      on_end, true);
 }
 
 void send_engine_requests(docker_watcher_ptr self) {
   auto requests = self->state.tracker.take_requests(self->state.now());
   if (requests.connects)
     call_engine(self, "/version", [self](const auto& body) {
-      subscribe_to_engine(self, body ? docker::negotiate_version(*body) : body);
+      subscribe_to_engine(
+          self, body ? praetor::io::negotiate_docker_version(*body) : body);
     });
   if (requests.lists)
     call_engine(self, "/containers/json", [self](const auto& body) {
@@ -109,11 +116,9 @@ void send_engine_requests(docker_watcher_ptr self) {
 void advance_docker_watcher(docker_watcher_ptr self, bool is_tick = false) {
   auto& state = self->state;
   send_engine_requests(self);
-  if (auto serving = state.tracker.serving();
-      state.watch && (is_tick || serving != state.delivered)) {
-    state.watch->deliver(serving);
+  if (state.watch && (state.tracker.take_change() || is_tick)) {
+    state.watch->deliver(state.tracker.serving());
     state.watch.reset();
-    state.delivered = std::move(serving);
   }
   const auto problem = state.tracker.problem();
   const bool is_new = std::exchange(state.problem, problem) != problem;
@@ -135,7 +140,7 @@ void on_engine_line(docker_watcher_ptr self, std::uint64_t number,
   else if (auto decoded = docker::decode_event(line); !decoded)
     disconnect_engine(state, named("failed to read events", decoded.failure()));
   else if (const auto& change = *decoded)
-    state.tracker.on_event(*change, state.now());
+    state.tracker.on_event(*change);
   else
     return;
   advance_docker_watcher(self);
@@ -159,8 +164,10 @@ void on_engine_response(docker_watcher_ptr self, std::uint64_t number,
   advance_docker_watcher(self);
 }
 
-docker_watcher_actor::behavior_type docker_watcher(docker_watcher_ptr self,
-                                                   agent_context_ptr context) {
+docker_watcher_actor::behavior_type
+docker_watcher(docker_watcher_ptr self, agent_context_ptr context,
+               const model::string_map& stopping) {
+  self->state.tracker = docker::tracker(stopping);
   self->state.context = std::move(context);
   self->send(self, at::tick::value);
   return {
@@ -196,8 +203,9 @@ docker_watcher_actor::behavior_type docker_watcher(docker_watcher_ptr self,
 } // namespace
 
 docker_watcher_actor spawn_docker_watcher(caf::actor_system& system,
-                                          const agent_context_ptr& context) {
-  return io::spawn_on(system, context->loop, docker_watcher, context);
+                                          const agent_context_ptr& context,
+                                          const model::string_map& stopping) {
+  return io::spawn_on(system, context->loop, docker_watcher, context, stopping);
 }
 
 } // namespace praetor::actors

@@ -23,6 +23,7 @@ using docker_watcher_actor = caf::typed_actor<
     caf::reacts_to<at::stop>>;
 
 docker_watcher_actor spawn_docker_watcher(caf::actor_system& system,
-                                          const agent_context_ptr& context);
+                                          const agent_context_ptr& context,
+                                          const model::string_map& stopping);
 
 } // namespace praetor::actors

@@ -207,4 +207,35 @@ TEST_CASE_FIXTURE(docker_host, "a removed service returns unless it expires") {
   CHECK(endpoints().size() == 1);
 }
 
+TEST_CASE_FIXTURE(docker_host, "a second kind of check is reported") {
+  web->variables = {{"CHECK_HTTP", "/"}, {"CHECK_TCP", "false"}};
+  CHECK(sync().warnings.empty());
+  web->variables["80_CHECK_TTL"] = "5s";
+  CHECK(sync().warnings["web1"] ==
+        "SERVICE_CHECK_HTTP overrides SERVICE_CHECK_TTL");
+}
+
+TEST_CASE_FIXTURE(docker_host, "maintenance mode outlasts a container's run") {
+  sync();
+  REQUIRE(local.add_check(model::maintenance_check(id, "why"), false));
+  std::optional<std::string> expected = "why";
+  SUBCASE("an unseen restart") {
+    web->started_at = "later";
+  }
+  SUBCASE("a stop, and a restart of the agent") {
+    std::swap(engine.containers, engine.stopping);
+    CHECK(sync().stops.contains("web1"));
+    core = reconciler(*decode_saved_state(encode(core.saved())));
+    CHECK(core.saved().stopping.contains("b"));
+    std::swap(engine.containers, engine.stopping);
+  }
+  SUBCASE("but not the container") {
+    engine.containers = {{"c", web}};
+    expected.reset();
+  }
+  CHECK(sync().registrations.at(0).maintenance_reason == expected);
+  sync();
+  CHECK(core.saved() == saved_state{});
+}
+
 } // namespace praetor::docker::reconciler_test

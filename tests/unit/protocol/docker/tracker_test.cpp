@@ -29,8 +29,8 @@ struct tracking {
     REQUIRE(core.take_requests(now).inspections == ids{"a"});
     core.on_inspection("a", found, now);
   }
-  void emit(event::kind what, int signal = 0) {
-    core.on_event({what, "a", signal}, now);
+  void emit(event::kind what, int signal = 0, wall_ns time = 0) {
+    core.on_event({what, "a", signal, time});
   }
   bool is_serving() const { return core.serving().containers["a"] != nullptr; }
 };
@@ -44,17 +44,51 @@ TEST_CASE_FIXTURE(tracking, "only its stop signal or KILL stops a container") {
   }
 }
 
-TEST_CASE_FIXTURE(tracking, "a container that survives its stop returns") {
+TEST_CASE_FIXTURE(tracking, "a stop lasts as long as the container's run") {
   emit(event::kind::signaled, 3);
   inspect(web);
-  now += assumed_stop_timeout;
-  CHECK(core.take_requests(now).inspections.empty());
-  now += stop_margin;
-  inspect(down);
-  CHECK_FALSE(is_serving());
-  now += retry_interval;
+  now += std::chrono::days(1);
+  core.on_listing(ids{"a"}, now);
   inspect(web);
-  CHECK(is_serving());
+  CHECK_FALSE(is_serving());
+  for (const std::string stopped_run : {"", "earlier"}) {
+    core = tracker(model::string_map{{"a", stopped_run}});
+    connect({"a"});
+    inspect(web);
+    CHECK(is_serving() == (stopped_run != web.started_at));
+  }
+}
+
+TEST_CASE_FIXTURE(tracking, "replayed events count only for their own run") {
+  web.started_at = format_rfc3339(100);
+  core = tracker();
+  connect({"a"});
+  for (int replay = 0; replay < 2; ++replay) {
+    emit(event::kind::signaled, 3, 98);
+    emit(event::kind::exited, 0, 99);
+    CHECK(core.serving().containers.contains("a"));
+    inspect(web);
+    CHECK(is_serving());
+  }
+  emit(event::kind::signaled, 3, 101);
+  CHECK_FALSE(is_serving());
+}
+
+TEST_CASE_FIXTURE(tracking, "a long listing causes few snapshots") {
+  ids listed(1000);
+  for (std::size_t i = 0; i < listed.size(); ++i)
+    listed[i] = std::to_string(i);
+  core.on_listing(listed, now);
+  emit(event::kind::exited);
+  CHECK(core.take_change());
+  std::size_t snapshots = 0;
+  while (!(listed = core.take_requests(now).inspections).empty())
+    for (const auto& id : listed) {
+      core.on_inspection(id, web, now);
+      snapshots += core.take_change() ? 1 : 0;
+    }
+  CHECK(snapshots == inspections_max);
+  CHECK(core.serving().containers.at("999"));
 }
 
 TEST_CASE_FIXTURE(tracking, "a stop counts before the first inspection") {

@@ -1,15 +1,17 @@
 #include "actors/agent/docker/responses.hpp"
 
+#include "actors/probes/docker_engine.hpp"
+
 #include <doctest/doctest.h>
 
 namespace praetor::docker::responses_test {
 
 TEST_CASE("the Docker API version is the newest that both sides know") {
-  CHECK(*negotiate_version(R"({"ApiVersion":"1.41"})") == "/v1.41");
-  CHECK(*negotiate_version(R"({"ApiVersion":"1.100"})") == "/v1.52");
-  CHECK(*negotiate_version(R"({"ApiVersion":"1.70","MinAPIVersion":"1.60"})") ==
-        "/v1.60");
-  CHECK_FALSE(negotiate_version(R"({"ApiVersion":"1.9"})"));
+  CHECK(*io::negotiate_docker_version(R"({"ApiVersion":"1.41"})") == "/v1.41");
+  CHECK(*io::negotiate_docker_version(R"({"ApiVersion":"1.100"})") == "/v1.52");
+  CHECK(*io::negotiate_docker_version(
+            R"({"ApiVersion":"1.70","MinAPIVersion":"1.60"})") == "/v1.60");
+  CHECK_FALSE(io::negotiate_docker_version(R"({"ApiVersion":"1.9"})"));
 }
 
 TEST_CASE("a damaged response does not mean that containers are gone") {
@@ -25,7 +27,7 @@ TEST_CASE("an inspection has a container's ports, address and labels") {
   auto web = *decode_container(R"({"Name":"/web",
     "State":{"Running":true,"Restarting":true,"Health":{"Status":"starting"}},
     "Config":{"Env":["DB=x","SERVICE_A=b=c","SERVICE_B"],"Labels":null,
-      "StopTimeout":-1,"ExposedPorts":{"53/udp":{}}},
+      "ExposedPorts":{"53/udp":{}}},
     "HostConfig":{"NetworkMode":"default"},
     "NetworkSettings":{"Ports":{"80/tcp":[{"HostIp":"::","HostPort":"81"}]},
       "Networks":{"a":{"IPAddress":"10.0.0.1"},
@@ -35,7 +37,6 @@ TEST_CASE("an inspection has a container's ports, address and labels") {
   CHECK(web.health == health_state::starting);
   CHECK(web.variables == model::string_map{{"A", "b=c"}});
   CHECK(web.stop_signal == term_signal);
-  CHECK(web.stop_timeout == std::chrono::hours(1));
   CHECK(web.address == "10.0.0.2");
   CHECK(web.ports ==
         std::vector<exposed_port>{{53, "udp"}, {80, "tcp", {{"::", 81}}}});
