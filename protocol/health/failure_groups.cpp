@@ -114,8 +114,12 @@ std::vector<candidate> separating_attributes(const subject_list& subjects,
     if (separates(with, failing, subjects.size()))
       ranked.push_back({view, std::move(with.failing), with.healthy});
   std::ranges::sort(ranked, [](const auto& a, const auto& b) {
-    return std::pair(b.failing.size() - b.healthy, a.view) <
-           std::pair(a.failing.size() - a.healthy, b.view);
+    // Of a deploy's tags, the shortest is most likely its version.
+    auto order = [](const attribute_view& view) {
+      return std::tuple(view.type, view.key, view.value.size(), view.value);
+    };
+    return std::pair(b.failing.size() - b.healthy, order(a.view)) <
+           std::pair(a.failing.size() - a.healthy, order(b.view));
   });
   return ranked;
 }
@@ -206,6 +210,19 @@ double failure_group::healthy_share() const {
   return services.empty() ? 1 : grouping::share_of(services.front());
 }
 
+// In a large fleet some instance always fails, which needs no attention.
+severity failure_group::level() const {
+  constexpr double error_below = 0.5;
+  constexpr double note_above = 0.95;
+  const auto share = healthy_share();
+  if (share < error_below)
+    return severity::error;
+  const bool is_scattered = common.empty() || members.size() == 1;
+  return share > note_above && is_scattered && !is_of_nodes()
+             ? severity::note
+             : severity::warning;
+}
+
 std::vector<failure_group>
 group_failures(const std::vector<model::health_subject>& subjects) {
   using namespace grouping;
@@ -242,10 +259,30 @@ group_failures(const std::vector<model::health_subject>& subjects) {
     set_impact(group, lost, counts);
   }
   std::ranges::stable_sort(groups, [](const auto& a, const auto& b) {
-    return std::pair(a.healthy_share(), b.lost_instances) <
-           std::pair(b.healthy_share(), a.lost_instances);
+    return std::tuple(a.level(), b.lost_instances, a.healthy_share()) <
+           std::tuple(b.level(), a.lost_instances, b.healthy_share());
   });
   return groups;
+}
+
+std::vector<const failure_group*>
+most_harmful(const std::vector<failure_group>& groups, std::size_t count) {
+  std::vector<const failure_group*> chosen;
+  chosen.reserve(groups.size());
+  for (const auto& group : groups)
+    chosen.push_back(&group);
+  if (chosen.size() <= count)
+    return chosen;
+  const auto by_rank = static_cast<std::ptrdiff_t>(count - (count / 3));
+  std::ranges::stable_sort(chosen.begin() + by_rank, chosen.end(),
+                           std::greater(), [](const auto* group) {
+                             return group->level() == severity::note
+                                        ? 0
+                                        : group->lost_instances;
+                           });
+  chosen.resize(count);
+  std::ranges::sort(chosen);
+  return chosen;
 }
 
 } // namespace praetor::health

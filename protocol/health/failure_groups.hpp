@@ -2,6 +2,7 @@
 
 // Groups failing nodes and instances by what separates them from healthy ones.
 
+#include "protocol/health/severity.hpp"
 #include "protocol/model/health_summary.hpp"
 
 #include <compare>
@@ -44,11 +45,17 @@ struct failure_group {
   bool is_of_nodes() const { return members.front()->instance == nullptr; }
   /// That of the least healthy service, from 0 to 1.
   double healthy_share() const;
+  severity level() const;
 };
 
 /// Returns the worst group first. Every failure is in exactly one group, and
 /// an instance on a failing node is in the group of that node.
 std::vector<failure_group>
 group_failures(const std::vector<model::health_subject>& subjects);
+
+/// The first `count` groups, except that the largest ones displace the last:
+/// many small outages must not hide a large failure.
+std::vector<const failure_group*>
+most_harmful(const std::vector<failure_group>& groups, std::size_t count);
 
 } // namespace praetor::health

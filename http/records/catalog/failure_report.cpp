@@ -1,5 +1,6 @@
 #include "http/records/catalog/failure_report.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/base/wall_time.hpp"
@@ -19,7 +20,9 @@ using std::to_string;
 constexpr std::size_t groups_max = 10;
 constexpr std::size_t listed_max = 5; // names in one sentence
 constexpr std::size_t name_bytes_max = 128;
-constexpr std::size_t excerpt_bytes_max = 600;
+constexpr std::size_t excerpt_bytes_max = 240;
+// A longer tag or value is a setting for a proxy, not a version or a zone.
+constexpr std::size_t label_bytes_max = 48;
 constexpr std::size_t output_bytes_max = 4096;
 
 // Omits the middle, because an output usually ends with the cause.
@@ -47,9 +50,37 @@ std::string on_one_line(std::string_view text) {
   return line.substr(0, line.find_last_not_of(' ') + 1);
 }
 
+// The status before an error page says as much as the page.
+std::string excerpt_of(std::string_view output) {
+  const auto folded = lower_case(output);
+  auto page = std::string::npos;
+  for (const auto* start :
+       {"<!doctype", "<html", "<head", "<body", "<h1", "<div", "<p>"})
+    page = std::min(page, folded.find(start));
+  // A check retains only the end of a long response.
+  constexpr std::string_view body_label = "Output: ";
+  if (auto label = output.find(body_label);
+      label < page && (page != std::string::npos ||
+                       folded.find("</html>") != std::string::npos))
+    page = label + body_label.size();
+  return shortened(
+      on_one_line(std::string(output.substr(0, page)) +
+                  (page == std::string::npos ? "" : "(an HTML page)")),
+      excerpt_bytes_max);
+}
+
+// Such as "v2" or "env=prod", unlike "traefik.enable=true" or "urlprefix-/".
+bool is_label(std::string_view tag) {
+  const auto equals = tag.find('=');
+  return tag.size() <= label_bytes_max && consists_of(tag, "-_.:=+") &&
+         (equals == std::string_view::npos || tag.find('.') > equals);
+}
+
 std::string selector_of(const failure_group& group) {
   std::vector<std::string> phrases;
   for (const auto& [type, key, value] : group.common) {
+    if (type == attribute::kind::tag && (!is_label(value) || !phrases.empty()))
+      continue;
     const auto* meta =
         type == attribute::kind::node_meta && !group.is_of_nodes()
             ? "on nodes with "
@@ -59,8 +90,10 @@ std::string selector_of(const failure_group& group) {
                         : type == attribute::kind::locality
                             ? "in " + key + " "
                             : meta + shortened(key) + "=";
-    phrases.push_back(prefix + shortened(value));
+    phrases.push_back(prefix + shortened(value, label_bytes_max));
   }
+  if (phrases.empty() && !group.common.empty())
+    return " with the same tag";
   return phrases.empty() ? "" : " " + join_with(phrases, " and ");
 }
 
@@ -104,18 +137,6 @@ std::string summary_of(const failure_group& group) {
               : " Healthy instances: " + health::listed(services) + ".");
 }
 
-// In a large fleet some instance always fails, which needs no attention.
-const char* level_of(const failure_group& group) {
-  constexpr double error_below = 0.5;
-  constexpr double note_above = 0.95;
-  const auto share = group.healthy_share();
-  if (share < error_below)
-    return "error";
-  const bool is_scattered = group.common.empty() || group.members.size() == 1;
-  return share > note_above && is_scattered && !group.is_of_nodes() ? "note"
-                                                                    : "warning";
-}
-
 template <class Record>
 std::set<std::string> settings_of(const Record* record) {
   std::set<std::string> settings;
@@ -128,7 +149,8 @@ std::set<std::string> settings_of(const Record* record) {
       settings.insert(join_with({key, value}, "="));
   if constexpr (requires { record->tags; }) {
     for (const auto& tag : record->tags)
-      settings.insert("tag " + tag);
+      if (is_label(tag))
+        settings.insert("tag " + tag);
     if (record->port != 0)
       settings.insert("port " + to_string(record->port));
   }
@@ -141,15 +163,14 @@ std::string difference_in(const model::change& change) {
     std::vector<std::string> texts;
     for (const auto& text : first)
       if (!second.contains(text))
-        texts.push_back(shortened(text));
+        texts.push_back(shortened(text, label_bytes_max));
     return texts.empty() ? "none" : health::listed(texts);
   };
   const auto before = settings_of(change.old<Record>());
   const auto after = settings_of(change.now<Record>());
-  if (before == after)
+  if (!change.before || !change.after || before == after)
     return "";
-  return " (" + (change.before ? only_in(before, after) + " -> " : "") +
-         only_in(after, before) + ")";
+  return " (" + only_in(before, after) + " -> " + only_in(after, before) + ")";
 }
 
 // Omits the values of keys, because reports are pasted into tickets.
@@ -194,7 +215,7 @@ void write_group(json_writer& json, const failure_group& group,
   const auto output = without_secrets(check.output);
   const auto onset = find_onset(sample);
   json.begin_object();
-  json.field("Level", std::string_view(level_of(group)));
+  json.field("Level", std::string_view(to_text(group.level())));
   json.field("Topic",
              std::string_view(group.is_of_nodes() ? "nodes" : "services"));
   json.field("Summary", printable(summary_of(group)));
@@ -202,7 +223,7 @@ void write_group(json_writer& json, const failure_group& group,
              printable("On " + shortened(check.node) + ", check \"" +
                        shortened(check.name.empty() ? check.id : check.name) +
                        "\" is critical" + (output.empty() ? "" : ": ") +
-                       shortened(on_one_line(output), excerpt_bytes_max)));
+                       excerpt_of(output)));
   json.field("Output", shortened(output, output_bytes_max));
   json.field("CheckID", shortened(check.id));
   json.field("Since",
@@ -226,14 +247,14 @@ void write_failure_report(json_writer& json,
                           const onset_finder& find_onset,
                           const std::vector<model::service_summary>& services,
                           bool is_filtered) {
-  const auto count = std::min(groups.size(), failure_report::groups_max);
+  const auto shown = most_harmful(groups, failure_report::groups_max);
   json.begin_object();
   json.key("Groups");
   json.begin_array();
-  for (std::size_t i = 0; i < count; ++i)
-    failure_report::write_group(json, groups[i], find_onset);
+  for (const auto* group : shown)
+    failure_report::write_group(json, *group, find_onset);
   json.end_array();
-  json.field("Omitted", std::uint64_t{groups.size() - count});
+  json.field("Omitted", std::uint64_t{groups.size() - shown.size()});
   std::vector<std::string> drained;
   for (const auto& service : services)
     if (service.maintenance == service.total())

@@ -82,4 +82,25 @@ TEST_CASE_FIXTURE(fleet, "the least healthy service comes first") {
   CHECK(groups[1].services.at(0).healthy == 11);
 }
 
+TEST_CASE_FIXTURE(fleet, "single failures do not hide a large one") {
+  auto add = [&](const std::string& name, int failing, int total) {
+    for (int i = 0; i < total; ++i) {
+      instances.push_back({.name = name});
+      subjects.push_back({&nodes[subjects.size() % 12], &instances.back()});
+      subjects.back().cause = i < failing ? &critical : nullptr;
+    }
+  };
+  add("checkout", 30, 150);
+  for (int i = 0; i < 12; ++i)
+    add("degraded" + std::to_string(i), 1, 3);
+  CHECK(health::group_failures(subjects).at(0).lost_instances == 30);
+  for (int i = 0; i < 12; ++i)
+    add("down" + std::to_string(i), 1, 1);
+  const auto groups = health::group_failures(subjects);
+  const auto shown = most_harmful(groups, 10);
+  REQUIRE(shown.size() == 10);
+  CHECK(shown[8]->level() == health::severity::error);
+  CHECK(shown[9]->lost_instances == 30);
+}
+
 } // namespace failure_groups_test
