@@ -3,9 +3,9 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/enrollment/identity.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <fcntl.h>
 #include <sys/socket.h>
@@ -64,14 +64,15 @@ bool shares_network_namespace(pid_t process) {
 
 // The listener must be able to read the file itself. Otherwise a link could
 // make root send it another user's secret.
-result<std::string> read_admin_token(const std::string& directory,
-                                     const std::string& name, uid_t listener) {
+result<std::string> read_owned_file(const std::string& directory,
+                                    const std::string& name, uid_t listener,
+                                    std::size_t bytes_max) {
   const int file = ::open((directory + "/" + name).c_str(),
                           O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
   if (file < 0)
     return named(name, admin_access_error(errno));
   struct stat info {};
-  std::array<char, 256> text{};
+  std::string text(bytes_max, '\0');
   const bool is_own =
       ::fstat(file, &info) == 0 && (info.st_uid == listener || listener == 0);
   auto size = ::read(file, text.data(), text.size());
@@ -81,8 +82,7 @@ result<std::string> read_admin_token(const std::string& directory,
                 "the socket and " + name + " belong to different users");
   if (size <= 0)
     return fail(errc::corrupt, name + " is empty or unreadable");
-  return std::string(
-      trimmed(std::string_view(text.data(), static_cast<std::size_t>(size))));
+  return text.substr(0, static_cast<std::size_t>(size));
 }
 
 bool is_servers_address(const std::string& directory,
@@ -118,15 +118,17 @@ status use_admin_socket(const std::optional<std::string>& data_dir,
     return bad_input("the owner of a client agent can run only doctor, info, "
                      "leave, maint, members, monitor and reload; run this "
                      "command on a server, or use an ACL token instead");
-  auto token = read_admin_token(
-      *directory, is_client ? owner_token_name : "admin-token", listener->uid);
+  constexpr std::size_t token_bytes_max = 256;
+  auto token =
+      read_owned_file(*directory, is_client ? owner_token_name : "admin-token",
+                      listener->uid, token_bytes_max);
   if (!token)
     return token.failure();
   resolved.scheme = "http";
   resolved.socket_path = socket_path;
   resolved.path_prefix.clear();
   resolved.tls_server_name.clear();
-  resolved.admin_token = *token;
+  resolved.admin_token = trimmed(*token);
   resolved.is_client_owner = is_client;
   return {};
 }
@@ -169,6 +171,18 @@ status select_local_admin(const overrides& flags, const environment& env,
   static_cast<void>(use_admin_socket(env("PRAETOR_DATA_DIR"), has_address,
                                      is_for_agent, resolved));
   return {};
+}
+
+std::string read_host_dns_token(const settings& selected) {
+  constexpr std::size_t identity_bytes_max = std::size_t{1} << 20U;
+  const auto& socket = selected.socket_path;
+  auto listener = listener_process(socket);
+  auto bytes =
+      listener ? read_owned_file(socket.substr(0, socket.rfind('/')),
+                                 "identity", listener->uid, identity_bytes_max)
+               : listener.failure();
+  auto identity = bytes ? model::decode_host_identity(*bytes) : bytes.failure();
+  return identity ? identity->host.dns_token.secret : "";
 }
 
 } // namespace praetor::http::client

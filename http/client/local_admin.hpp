@@ -26,4 +26,8 @@ result<std::string> pin_admin_directory(const std::string& data_dir);
 status select_local_admin(const overrides& flags, const environment& env,
                           settings& resolved, bool is_for_agent = false);
 
+/// The token with which the owner of the selected host can read the catalog.
+/// Empty if it is unreadable.
+std::string read_host_dns_token(const settings& selected);
+
 } // namespace praetor::http::client

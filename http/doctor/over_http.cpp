@@ -1,5 +1,7 @@
 #include "http/doctor/over_http.hpp"
 
+#include "http/client/local_admin.hpp"
+#include "http/doctor/callers.hpp"
 #include "http/doctor/marker.hpp"
 #include "protocol/base/errors.hpp"
 
@@ -62,6 +64,23 @@ result<health::cluster_facts> gather_over_http(const client::client& agent) {
         return response;
       },
       is_owner);
+}
+
+std::vector<health::finding> try_from_this_host(const client::client& agent) {
+  auto how = agent.how();
+  if (how.is_client_owner && !how.admin_token.empty())
+    how.admin_token = client::read_host_dns_token(how);
+  const client::client catalog(how);
+  auto read = [&](const std::string& path) {
+    if (path.starts_with("/v1/agent/"))
+      return get_within(agent, path, frozen_agent_wait);
+    return catalog.call({.path = path,
+                         .query = {{"stale", ""}},
+                         .headers = {std::string(marker_header) + ": 1"},
+                         .timeout = frozen_agent_wait});
+  };
+  const auto seed = std::chrono::steady_clock::now().time_since_epoch().count();
+  return try_as_caller(read, {}, prng(static_cast<std::uint64_t>(seed)));
 }
 
 } // namespace praetor::http::doctor

@@ -8,4 +8,7 @@ namespace praetor::http::doctor {
 /// within five seconds.
 result<health::cluster_facts> gather_over_http(const client::client& agent);
 
+/// Runs `try_as_caller` on this host.
+std::vector<health::finding> try_from_this_host(const client::client& agent);
+
 } // namespace praetor::http::doctor

@@ -38,6 +38,11 @@ std::string to_wrapped_page(const std::vector<health::finding>& findings,
 
 int doctor(call& c) {
   constexpr int has_errors = 2;
+  bool connects = false;
+  c.flags.boolean(
+      "connect", connects,
+      "Also resolve a sample of services with this host's resolver, and open a "
+      "TCP connection to their healthy instances.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
@@ -46,7 +51,10 @@ int doctor(call& c) {
     c.refuse("Error querying agent", gathered);
     return has_errors;
   }
-  const auto& facts = *gathered;
+  auto& facts = *gathered;
+  if (connects)
+    for (auto& finding : doctor::try_from_this_host(*api))
+      facts.failures.push_back(std::move(finding));
   auto found = health::diagnose(facts);
   if (c.wants_json())
     c.say(doctor::to_json(found));
