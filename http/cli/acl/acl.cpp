@@ -1,5 +1,6 @@
 #include "http/cli/acl/acl.hpp"
 
+#include "http/cli/acl/create_once.hpp"
 #include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/uuid.hpp"
@@ -176,9 +177,17 @@ int acl_command::show(const json::value& record,
 
 int acl_command::create(const client::client& api,
                         const json::value& record) const {
-  auto made = write_record(api, kind_, kind_.path, record);
+  auto made = is_repeatable_ ? create_once(api, kind_, record)
+                             : write_record(api, kind_, kind_.path, record);
   return made ? show(*made)
               : c_.refuse("Failed to create new " + kind_.noun, made);
+}
+
+void acl_command::allow_repetition(const std::string& identifier) {
+  c_.flags.boolean("if-not-exists", is_repeatable_,
+                   "If a " + kind_.noun + " with this " + identifier +
+                       " exists, print it instead of creating one. Fails if it "
+                       "grants something else.");
 }
 
 int acl_command::read(const client::client& api, const std::string& key,

@@ -96,6 +96,8 @@ public:
   int show(const boost::json::value& record) const;
   int show(const boost::json::value& record, const std::string& text) const;
   int create(const client::client& api, const boost::json::value& record) const;
+  /// Declares -if-not-exists for `create`. `identifier` is for its help.
+  void allow_repetition(const std::string& identifier);
   int read(const client::client& api, const std::string& key,
            bool by_name = false) const;
   /// The record before an update. The error is the whole message.
@@ -109,6 +111,7 @@ public:
 private:
   call& c_;
   const acl_kind& kind_;
+  bool is_repeatable_ = false;
 };
 
 /// Shows the response to a token read with `?expanded`.

@@ -55,6 +55,7 @@ json::object own_policy(const json::value& policy) {
 
 int acl_policy_create(call& c) {
   acl_command acl(c, acl_policies);
+  acl.allow_repetition("name");
   std::string name;
   std::string description;
   std::string rules;

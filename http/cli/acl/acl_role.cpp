@@ -16,6 +16,7 @@ constexpr const char* role_id_help = "ID or unique ID prefix of the role.";
 
 int acl_role_create(call& c) {
   acl_command acl(c, acl_roles);
+  acl.allow_repetition("name");
   grants given;
   template_grants templates;
   std::string name;

@@ -94,6 +94,7 @@ int acl_bootstrap(call& c) {
 
 int acl_token_create(call& c) {
   acl_command acl(c, acl_tokens);
+  acl.allow_repetition("-accessor, or else this -description,");
   grants given;
   template_grants templates;
   std::string description;
