@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/cloud/s3_location.hpp"
 #include "protocol/model/enrollment/rotation.hpp"
 #include "storage/state/enrollment/table.hpp"
@@ -25,12 +26,45 @@ constexpr job_kind backup_job{
 constexpr job_kind backup_access_job{
     .name = "backup-access",
     .problem = "Backups would fail after a change of leader",
-    .advice = "Give every server the credentials for snapshot.path, and the "
-              "file of snapshot.encryption_key_file.",
+    .advice = "Give every server the cluster's key file, and write access to "
+              "its directory or bucket.",
     .grace = {}};
-// How soon the leader notices new cluster keys.
+constexpr job_kind backup_settings_job{
+    .name = "backup-settings",
+    .problem = "The backup settings differ from the cluster's",
+    .advice = "Remove the setting from this server. To change the cluster's "
+              "value, set the new one on every server.",
+    .grace = std::chrono::seconds(5)};
+constexpr job_kind backup_policy_job{
+    .name = "backup-policy",
+    .problem = "Failed to share the backup settings with the other servers",
+    .advice = "The server retries. Check that the cluster accepts writes.",
+    .must_recur = true};
+constexpr job_kind backup_fallback_job{
+    .name = "backup-fallback",
+    .problem = "Backups go to the leader's own disk",
+    .advice = "Give this server write access to the cluster's snapshot.path.",
+    .grace = {},
+    .is_leader_only = true};
+constexpr job_kind backup_files_job{
+    .name = "backup-files",
+    .problem = "Some backups cannot be restored",
+    .advice = "Check them with 'praetor snapshot list'. Keep an old key in the "
+              "key file until its backups have expired.",
+    .grace = {},
+    .is_leader_only = true};
+constexpr job_kind backup_unencrypted_job{
+    .name = "backup-unencrypted",
+    .problem = "Earlier backups are not encrypted",
+    .advice = "They contain all tokens. Delete them, or let them expire.",
+    .level = health::severity::note,
+    .grace = {},
+    .is_leader_only = true};
+// How soon a server notices new cluster keys or a new policy.
 constexpr span backup_poll = std::chrono::milliseconds(500);
 constexpr span backup_patience = std::chrono::minutes(15);
+// Buckets bill each listing, so they are searched only every `backup_retry`.
+constexpr span directory_search_period = std::chrono::seconds(10);
 
 bool is_backup_due(const backup_keeper_state& state) {
   auto newest = state.readers->state.newest();
@@ -38,9 +72,9 @@ bool is_backup_due(const backup_keeper_state& state) {
   const bool is_time = state.time->now() >= state.due;
   if (trust == nullptr)
     return is_time && !state.awaits_trust;
-  if (is_time || !state.report.failure.empty() || !state.report.last)
+  if (is_time || !state.report.failure.empty() || !state.saved)
     return is_time;
-  const auto& saved = state.report.last->label;
+  const auto& saved = state.saved->label;
   auto current = backup_label_of(*newest);
   auto rotation = model::rotation_of(*trust);
   if (rotation.is_done())
@@ -51,68 +85,168 @@ bool is_backup_due(const backup_keeper_state& state) {
           !rotation.running.ca);
 }
 
+backup_context current_backup_context(const backup_keeper_state& state) {
+  const auto& shared = *state.readers;
+  return {shared.state.newest().shared()->backup_policy,
+          servers_in_raft(shared), state.leads,
+          shared.gossip.allows(model::feature_id::backup_policy) &&
+              shared.raft.current_leadership()->leader_known};
+}
+
 backup_request current_backup_request(const backup_keeper_state& state) {
   return {state.readers->state.newest().shared(),
           state.readers->raft.current_leadership()->in_term, state.wall(),
-          servers_in_raft(*state.readers)};
+          current_backup_context(state)};
 }
 
 void publish(backup_keeper_state& state) {
-  state.report.makes_backups = state.leads;
-  state.reports->store(std::make_shared<const backup_report>(state.report));
+  auto& report = state.report;
+  report.makes_backups = state.leads && !state.target.path.empty();
+  report.target = state.target;
+  if (report.last)
+    report.last_file = http::cloud::file_location(
+        state.target.path, backup_name(report.last->created_at));
+  state.reports->store(std::make_shared<const backup_report>(report));
 }
 
-void wait(backup_keeper_ptr self, span pause) {
+void wait(backup_keeper_ptr self, span pause = backup_poll) {
   auto& state = self->state;
-  state.due = state.time->now() + std::min(pause, span::max() / 2);
-  state.time->remind(self, state.leads ? std::min(pause, backup_poll) : pause,
-                     at::tick::value, ++state.timers);
+  state.time->remind(self, std::min(pause, backup_poll), at::tick::value,
+                     ++state.timers);
 }
 
-void report_backup_access(backup_keeper_ptr self, const status& outcome) {
-  auto& state = self->state;
-  if (!state.checks_access)
-    return;
-  state.readers->jobs.report(backup_access_job, outcome);
-  wait(self, outcome ? state.interval : std::min(backup_retry, state.interval));
+void report_backup_job(const backup_keeper_state& state, const job_kind& job,
+                       const std::string& cause) {
+  if (cause.empty())
+    state.readers->jobs.forget(job);
+  else
+    state.readers->jobs.fail(job, cause);
+}
+
+void record_backup_failure(backup_keeper_state& state, const std::string& why) {
+  log::error("agent.snapshot: failed to create a backup: {}", why);
+  state.readers->jobs.fail(backup_job, why);
+  state.report.failure = why;
+  state.report.failed_at = state.wall();
+  state.due = state.time->now() + std::min(backup_retry, state.target.interval);
 }
 
 void fail_backup(backup_keeper_ptr self, const std::string& why) {
   auto& state = self->state;
   state.is_busy = false;
-  if (!state.leads) // the cause may be the lost leadership
-    return wait(self, backup_retry);
-  log::error("agent.snapshot: failed to create a backup: {}", why);
-  state.readers->jobs.fail(backup_job, why);
-  state.report.failure = why;
-  state.report.failed_at = state.wall();
+  if (state.leads) // otherwise, the cause may be the lost leadership
+    record_backup_failure(state, why);
   publish(state);
-  wait(self, std::min(backup_retry, state.interval));
+  wait(self);
+}
+
+void schedule_backup(backup_keeper_state& state,
+                     const std::optional<backup_entry>& newest) {
+  const auto& target = state.target;
+  state.is_scheduled = true;
+  state.saved = state.report.last = newest;
+  state.report.failure.clear();
+  state.readers->jobs.succeed(backup_job);
+  std::optional<wall_ns> made;
+  if (newest &&
+      (newest->key.empty() ||
+       newest->key == (target.key.empty() ? no_backup_key : target.key)))
+    made = newest->created_at;
+  state.due = state.time->now() +
+              std::min(until_next_backup(made, state.wall(), target.interval),
+                       span::max() / 2);
+}
+
+// The next search repeats a proposal that fails.
+void apply_backup_plan(backup_keeper_ptr self, const backup_plan& plan) {
+  auto& state = self->state;
+  const auto previous = std::exchange(state.target, plan.target);
+  if (previous.path != plan.target.path) {
+    state.report = {};
+    state.saved.reset();
+  }
+  state.is_scheduled &= previous.path == plan.target.path &&
+                        previous.interval == plan.target.interval &&
+                        previous.key == plan.target.key;
+  report_backup_job(state, backup_settings_job, plan.conflict);
+  if (!plan.update)
+    return state.readers->jobs.forget(backup_policy_job);
+  submit(self, state.cluster,
+         admit(model::backup_policy_set{encode_backup_policy(*plan.update)},
+               command_origin::server, *state.readers),
+         [self](const model::outcome& outcome) {
+           report_backup_job(self->state, backup_policy_job,
+                             outcome.failure.text);
+         });
+}
+
+// A missing backup is not saved again early: a script may move each one away.
+void review_backups(backup_keeper_state& state, const backup_outcome& found) {
+  auto problem = found.unreadable;
+  const auto& saved = state.saved;
+  if (found.failure.code != errc::ok) {
+    problem = state.report.failure.empty() ? found.failure.text : "";
+  } else {
+    state.report.last = found.newest;
+    if (saved &&
+        (!found.newest || found.newest->created_at < saved->created_at))
+      problem = backup_name(saved->created_at) + " is no longer in " +
+                state.target.path;
+    else if (saved && found.newest->created_at == saved->created_at &&
+             found.newest->bytes != saved->bytes)
+      problem = backup_name(saved->created_at) + " has changed its size";
+  }
+  report_backup_job(state, backup_files_job, problem);
+  report_backup_job(state, backup_fallback_job, found.fallback_cause);
+  report_backup_job(state, backup_unencrypted_job,
+                    found.unencrypted == 0 ? ""
+                                           : std::to_string(found.unencrypted) +
+                                                 " in " + state.target.path);
+  auto& warning = state.report.warning;
+  warning = problem.empty() ? "" : backup_files_job.problem + (": " + problem);
+  if (!found.fallback_cause.empty())
+    warning = backup_fallback_job.problem + (": " + found.fallback_cause);
 }
 
 void search_backups(backup_keeper_ptr self);
 
-void finish(backup_keeper_ptr self, const backup_outcome& done) {
+void finish_search(backup_keeper_ptr self, const backup_outcome& found) {
   auto& state = self->state;
   state.is_busy = false;
-  if (std::exchange(state.must_search_again, false))
+  if (state.must_search_again)
     return search_backups(self);
-  const bool has_failed = done.failure.code != errc::ok;
+  apply_backup_plan(self, found.plan);
   if (!state.leads)
-    return report_backup_access(self, has_failed ? done.failure : status());
-  if (has_failed)
-    return fail_backup(self, done.failure.text);
-  std::optional<wall_ns> made;
-  state.report.last = done.newest;
-  state.report.failure.clear();
-  state.readers->jobs.succeed(backup_job);
-  if (done.newest) {
-    made = done.newest->created_at;
-    state.report.last_file =
-        http::cloud::file_location(state.folder, backup_name(*made));
-  }
+    report_backup_job(state, backup_access_job, found.failure.text);
+  else if (state.target.path.empty())
+    state.readers->jobs.forget(backup_job);
+  else if (!state.is_scheduled && found.failure.code == errc::ok)
+    schedule_backup(state, found.newest);
+  else if (!state.is_scheduled && state.report.failure.empty())
+    record_backup_failure(state, found.failure.text);
+  if (state.leads)
+    review_backups(state, found);
+  state.next_search = state.time->now() +
+                      (http::cloud::is_s3_url(state.target.path)
+                           ? std::clamp(state.target.interval,
+                                        directory_search_period, backup_retry)
+                           : directory_search_period);
   publish(state);
-  wait(self, until_next_backup(made, state.wall(), state.interval));
+  wait(self, {});
+}
+
+void finish_backup(backup_keeper_ptr self, const backup_outcome& done) {
+  auto& state = self->state;
+  if (!state.must_search_again) {
+    apply_backup_plan(self, done.plan);
+    state.is_scheduled = true;
+    if (done.failure.code == errc::ok)
+      schedule_backup(state, done.newest);
+    else
+      record_backup_failure(state, done.failure.text);
+    publish(state);
+  }
+  search_backups(self);
 }
 
 template <class Reply>
@@ -131,42 +265,40 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
   auto leads = state.readers->raft.current_leadership();
   if (!leads->is_leader)
     return fail_backup(self, "this server is no longer the leader");
-  auto current = current_backup_request(state);
-  state.servers = current.servers;
-  ask(self, request(self, state.writer, at::save::value, std::move(current)),
-      finish);
+  ask(self,
+      request(self, state.writer, at::save::value,
+              current_backup_request(state)),
+      finish_backup);
 }
 
 void search_backups(backup_keeper_ptr self) {
   auto& state = self->state;
   state.is_busy = true;
-  backup_search search{
-      {},
-      state.wall() +
-          std::min<span>(state.interval, std::chrono::hours(1)).count()};
-  if (state.leads)
-    state.servers =
-        search.leader.emplace(current_backup_request(state)).servers;
+  state.must_search_again = false;
+  state.next_search = state.time->now() + backup_retry;
+  const auto skew_max =
+      std::min<span>(state.target.interval, std::chrono::hours(1));
+  backup_search search{current_backup_request(state),
+                       std::max(state.wall() + skew_max.count(),
+                                state.saved ? state.saved->created_at : 0)};
+  state.context = search.current.cluster;
+  // A network file system can hang.
+  state.readers->jobs.expect_report(
+      state.leads ? backup_files_job : backup_access_job, backup_patience);
   ask(self, request(self, state.writer, at::read::value, std::move(search)),
-      finish);
+      finish_search);
 }
 
 void tick(backup_keeper_ptr self, std::uint64_t timer) {
   auto& state = self->state;
   if (state.is_busy || timer != state.timers)
     return;
-  if (!state.leads) {
-    if (state.checks_access)
-      search_backups(self);
-    return;
-  }
-  if (!is_backup_due(state)) {
-    if (state.report.failure.empty() &&
-        current_backup_request(state).servers != state.servers)
-      return search_backups(self);
-    auto left = state.due - state.time->now();
-    return wait(self, left > span{} ? left : backup_poll);
-  }
+  const auto now = state.time->now();
+  if (state.must_search_again || now >= state.next_search ||
+      current_backup_context(state) != state.context)
+    return search_backups(self);
+  if (!state.report.makes_backups || !is_backup_due(state))
+    return wait(self, state.due > now ? state.due - now : backup_poll);
   state.is_busy = true;
   state.readers->jobs.expect_report(backup_job, backup_patience);
   ask(self, request(self, state.cluster, at::read::value, read_mode::quorum),
@@ -179,13 +311,15 @@ void lead(backup_keeper_ptr self, bool leads) {
   if (std::exchange(state.leads, leads) == leads)
     return;
   state.report = {};
+  state.saved.reset();
+  state.is_scheduled = false;
   publish(state);
   state.readers->jobs.forget(backup_access_job);
-  state.must_search_again = leads && state.is_busy;
-  if (!leads || state.is_busy)
-    return;
-  state.readers->jobs.expect_report(backup_job, backup_patience);
-  search_backups(self);
+  state.must_search_again = true;
+  if (state.report.makes_backups)
+    state.readers->jobs.expect_report(backup_job, backup_patience);
+  if (!state.is_busy)
+    search_backups(self);
 }
 
 } // namespace
@@ -196,7 +330,7 @@ backup_keeper(backup_keeper_ptr self,
   static_cast<backup_keeper_parts&>(self->state) = std::move(*parts);
   auto& state = self->state;
   PRAETOR_ASSERT(state.time && state.readers && state.reports);
-  PRAETOR_ASSERT(state.interval > span{});
+  PRAETOR_ASSERT(state.target.interval > span{});
   self->send(self, at::tick::value, state.timers);
   return {
       [=](at::lead, bool leads) { lead(self, leads); },
@@ -206,30 +340,26 @@ backup_keeper(backup_keeper_ptr self,
 
 void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
                          const agent_config& config, const server& core,
-
-                         std::shared_ptr<backup_reports> reports) {
+                         std::shared_ptr<backup_reports> reports,
+                         const std::string& server_id) {
   auto& wanted = config.backups;
-  if (wanted.path.empty() || !config.server)
+  if (!config.server || (config.dev_mode && wanted.path.empty()))
     return;
-  auto folder = std::make_shared<backup_folder>();
-  folder->store = open_backup_store(wanted.path);
-  folder->key_file = wanted.encryption_key_file;
-  folder->path = wanted.path;
-  folder->interval = wanted.interval;
-  folder->has_random_node_id =
+  auto writer = std::make_shared<backup_writer_parts>();
+  writer->settings = wanted;
+  writer->server_id = server_id;
+  writer->has_random_node_id =
       config.node_id.empty() && config.disable_host_node_id;
-  folder->retain = static_cast<std::size_t>(wanted.retain);
   auto made = std::make_shared<backup_keeper_parts>();
   made->cluster = core.cluster;
-  made->writer = system.spawn<caf::detached>(backup_writer, std::move(folder));
+  made->writer = system.spawn<caf::detached>(backup_writer, std::move(writer));
   made->readers = core.readers;
   made->reports = std::move(reports);
   made->time = &on;
-  made->interval = wanted.interval;
-  made->folder = wanted.path;
+  made->target = {wanted.path, wanted.interval,
+                  static_cast<std::size_t>(wanted.retain), "",
+                  wanted.encryption_key_file};
   made->awaits_trust = config.tls.enrollment.is_applied;
-  made->checks_access = http::cloud::is_s3_url(wanted.path) ||
-                        !wanted.encryption_key_file.empty();
   auto keeper = io::spawn_main(system, &on, backup_keeper, std::move(made));
   caf::anon_send(core.raft, at::subscribe::value,
                  caf::actor_cast<leadership_listener_actor>(keeper));

@@ -25,12 +25,9 @@ struct backup_keeper_parts {
   std::shared_ptr<shared_state> readers;
   std::shared_ptr<backup_reports> reports;
   clock* time = nullptr;
-  span interval{};
-  std::string folder;
+  backup_target target; // at first from this server's own settings
   /// A backup from before the cluster has its CA would restore no host.
   bool awaits_trust = false;
-  /// Whether a follower tests its access, which it needs after an election.
-  bool checks_access = false;
   std::function<wall_ns()> wall = wall_now;
 };
 
@@ -39,12 +36,14 @@ struct backup_keeper_state : backup_keeper_parts {
   static inline const char* name = "backup_keeper";
 
   bool leads = false;
-  bool is_busy = false;     // a backup is being made, or looked for
-  std::uint64_t timers = 0; // the number of the latest timer
-  /// Leadership began while busy. A follower may not have known its cluster.
-  bool must_search_again = false;
-  instant due{};          // of the next backup, or of a follower's next check
-  backup_servers servers; // as of the latest request to the writer
+  bool is_busy = false;           // a backup is being made, or looked for
+  std::uint64_t timers = 0;       // the number of the latest timer
+  bool must_search_again = false; // the leadership changed while busy
+  bool is_scheduled = false;      // `due` follows from the target's backups
+  instant due{};                  // of the next backup
+  instant next_search{};
+  backup_context context;            // as of the latest search
+  std::optional<backup_entry> saved; // from which the schedule continues
   backup_report report;
 };
 
@@ -55,16 +54,17 @@ using backup_keeper_ptr =
 /// old as the interval. So a restart changes nothing in the schedule, nor does
 /// another leader where all servers write into one folder; a leader with a
 /// folder of its own that has no backup makes one at once. New cluster keys
-/// also cause a backup.
+/// also cause a backup. On every server: records its settings in the cluster's
+/// policy, and reports whether it can comply with that.
 backup_keeper_actor::behavior_type
 backup_keeper(backup_keeper_ptr self,
               std::shared_ptr<backup_keeper_parts> parts);
 
-/// Spawns one on a server's loop, if the configuration has a folder.
+/// Spawns one on a server's loop.
 void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
                          const agent_config& config, const server& core,
-
-                         std::shared_ptr<backup_reports> reports);
+                         std::shared_ptr<backup_reports> reports,
+                         const std::string& server_id);
 
 backup_servers servers_in_raft(const shared_state& shared);
 

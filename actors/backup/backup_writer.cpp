@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/messages/job_board.hpp"
 #include "http/cloud/s3_location.hpp"
+#include "protocol/base/strings.hpp"
 #include "storage/state/enrollment/table.hpp"
 
 namespace praetor::actors {
@@ -34,12 +35,61 @@ constexpr job_kind backup_second_writer_job{
 // servers all the same, if the configuration sets their node IDs.
 constexpr std::uint64_t founding_term = 2; // the bootstrap uses term 1
 
-result<std::vector<stored_file>> list_if_usable(const backup_folder& in) {
-  auto keys = http::read_backup_keys(in.key_file);
-  return keys ? in.store->list() : keys.failure();
+backup_folder& open_folder(backup_writer_state& state,
+                           const std::string& path) {
+  auto& folder = state.folders[path];
+  if (!folder.store)
+    folder.store = state.open(path);
+  return folder;
 }
 
-void report_other_writers(const backup_folder& in,
+// A bucket may lock the test's object, so it gets only one.
+status test_backup_access(backup_writer_state& state,
+                          const backup_target& target, wall_ns now) {
+  auto& folder = open_folder(state, target.path);
+  if (auto files = folder.store->list(); !files)
+    return files.failure();
+  if (folder.tested_at &&
+      (http::cloud::is_s3_url(target.path) ||
+       span(now - *folder.tested_at) < std::chrono::minutes(1)))
+    return {};
+  const auto name = ".write-test-" + std::to_string(now);
+  if (auto ok = folder.store->create_empty(name); !ok)
+    return ok;
+  folder.tested_at = now;
+  static_cast<void>(folder.store->remove(name));
+  return {};
+}
+
+// Returns whether the leader can go on to use the target.
+bool choose_backup_target(backup_writer_state& state,
+                          const backup_request& request,
+                          backup_outcome& outcome) {
+  auto& plan = outcome.plan;
+  plan = plan_backups(state.server_id, state.settings, request.cluster,
+                      state.read_keys);
+  if (plan.target.path.empty())
+    return false;
+  if (!plan.keys) {
+    outcome.failure = plan.keys.failure();
+    return false;
+  }
+  const bool leads = request.cluster.leads;
+  if (leads && plan.fallback.empty())
+    return true;
+  auto access = test_backup_access(state, plan.target, request.now);
+  if (access)
+    return leads;
+  if (!leads)
+    outcome.failure = access.failure();
+  if (!plan.fallback.empty()) {
+    outcome.fallback_cause = access.failure().text;
+    plan.target.path = plan.fallback;
+  }
+  return leads;
+}
+
+void report_other_writers(const backup_folder& in, const backup_target& target,
                           const backup_inventory& inventory, wall_ns now) {
   auto report = [](const job_kind& job, const std::string& cause) {
     if (cause.empty())
@@ -49,48 +99,69 @@ void report_other_writers(const backup_folder& in,
   };
   // Before this term, a leader of an earlier release may have been writing.
   const auto recent =
-      3 * std::min<span>(in.interval, std::chrono::days(1)).count();
+      3 * std::min<span>(target.interval, std::chrono::days(1)).count();
   report(backup_second_writer_job,
-         inventory.describe_others(
-             in.writer, in.path, std::max(in.writer_since, now - recent), now));
-  report(backup_others_job, inventory.describe_others(in.writer, in.path));
+         inventory.describe_others(in.writer, target.path,
+                                   std::max(in.writer_since, now - recent),
+                                   now));
+  report(backup_others_job, inventory.describe_others(in.writer, target.path));
 }
 
-result<backup_inventory> take_inventory(backup_folder& in,
+result<backup_inventory> take_inventory(backup_writer_state& state,
+                                        const backup_target& target,
                                         const backup_request& leader) {
-  auto files = list_if_usable(in);
+  auto& in = open_folder(state, target.path);
+  auto files = in.store->list();
   if (!files)
     return files.failure();
   backup_inventory inventory(*files);
   if (in.writer.empty() || in.writer_term != leader.in_term) {
-    in.writer = inventory.writer_of(leader.servers, in.has_random_node_id);
+    in.writer =
+        inventory.writer_of(leader.cluster.servers, state.has_random_node_id);
     if (in.writer.empty() || leader.in_term == founding_term)
-      in.writer = new_backup_writer(leader.servers, leader.now);
+      in.writer = new_backup_writer(leader.cluster.servers, leader.now);
     in.writer_term = leader.in_term;
     in.writer_since = leader.now;
   }
   if (leader.state->restored == 0)
     inventory.adopt(in.writer, backup_label_of(*leader.state));
-  report_other_writers(in, inventory, leader.now);
+  report_other_writers(in, target, inventory, leader.now);
   return inventory;
 }
 
-backup_outcome look(backup_folder& in, const backup_search& search) {
-  if (!search.leader) {
-    auto files = list_if_usable(in);
-    return files ? backup_outcome{} : backup_outcome{{}, files.failure()};
-  }
-  const auto& leader = *search.leader;
-  auto inventory = take_inventory(in, leader);
+void review_backup_keys(const std::vector<backup_entry>& backups,
+                        backup_outcome& outcome) {
+  const auto& keys = *outcome.plan.keys;
+  std::map<std::string, std::size_t> counts;
+  for (const auto& backup : backups)
+    ++counts[backup.key];
+  std::vector<std::string> missing;
+  for (const auto& [key, count] : counts)
+    if (key == no_backup_key)
+      outcome.unencrypted = keys.empty() ? 0 : count;
+    else if (!key.empty() &&
+             std::ranges::count(keys, key, http::backup_key_fingerprint) == 0)
+      missing.push_back(key + " (" + std::to_string(count) + " of " +
+                        std::to_string(backups.size()) + " backups)");
+  if (!missing.empty())
+    outcome.unreadable =
+        "the key file lacks the key " + join_with(missing, ", ");
+}
+
+status look(backup_writer_state& state, const backup_search& search,
+            backup_outcome& outcome) {
+  const auto& leader = search.current;
+  const auto& in = open_folder(state, outcome.plan.target.path);
+  auto inventory = take_inventory(state, outcome.plan.target, leader);
   if (!inventory)
-    return {{}, inventory.failure()};
+    return inventory.failure();
+  outcome.newest = inventory->latest(in.writer, search.time_max);
+  review_backup_keys(inventory->by_writer()[in.writer], outcome);
   // All servers may be replaced before the next backup.
-  if (inventory->needs_marker(in.writer, leader.servers))
-    if (auto ok = in.store->create_empty(
-            marker_file_name(leader.now, in.writer, leader.servers));
-        !ok)
-      return {{}, ok.failure()};
-  return {inventory->latest(in.writer, search.time_max)};
+  if (!inventory->needs_marker(in.writer, leader.cluster.servers))
+    return {};
+  return in.store->create_empty(
+      marker_file_name(leader.now, in.writer, leader.cluster.servers));
 }
 
 status feed_backup(const http::backup_reader& backup,
@@ -131,10 +202,9 @@ status verify_backup(const http::range_source& written,
 }
 
 result<std::uint64_t> store_backup(const backup_folder& in,
+                                   const backup_plan& plan,
                                    const backup_request& request) {
-  auto keys = http::read_backup_keys(in.key_file);
-  if (!keys)
-    return keys.failure();
+  const auto& keys = plan.keys;
   archive_encoder encoder(*request.state, request.in_term,
                           request.now / 1'000'000);
   const chunk_source plain = [&] { return encoder.next(); };
@@ -147,10 +217,11 @@ result<std::uint64_t> store_backup(const backup_folder& in,
     return ok ? ok : named("failed to verify the backup", ok.failure());
   });
   if (bytes)
-    log::info("agent.snapshot: wrote and verified a backup: file={} index={} "
-              "bytes={}",
-              http::cloud::file_location(in.path, backup_name(request.now)),
-              encoder.facts().index, *bytes);
+    log::info(
+        "agent.snapshot: wrote and verified a backup: file={} index={} "
+        "bytes={}",
+        http::cloud::file_location(plan.target.path, backup_name(request.now)),
+        encoder.facts().index, *bytes);
   return bytes;
 }
 
@@ -161,36 +232,45 @@ status remove_backup_files(const backup_folder& in,
 }
 
 // The marker comes first, because a backup without one never expires.
-backup_outcome save(backup_folder& in, const backup_request& request) {
-  auto inventory = take_inventory(in, request);
-  backup_entry saved{request.now, 0, backup_label_of(*request.state)};
+status save(backup_writer_state& state, const backup_request& request,
+            backup_outcome& outcome) {
+  const auto& target = outcome.plan.target;
+  auto& in = open_folder(state, target.path);
+  auto inventory = take_inventory(state, target, request);
+  backup_entry saved{request.now, 0, backup_label_of(*request.state),
+                     target.key.empty() ? no_backup_key : target.key};
   std::vector<std::string> companions;
   // A bucket that was never listed may still accept the backup.
   if (!in.writer.empty())
     companions.push_back(
-        marker_file_name(request.now, in.writer, request.servers));
+        marker_file_name(request.now, in.writer, request.cluster.servers));
   if (!saved.label.cluster.empty())
     companions.push_back(label_file_name(saved));
+  if (!target.key.empty())
+    companions.push_back(key_file_name(saved));
   status marked;
   for (const auto& name : companions)
     if (marked)
       marked = in.store->create_empty(name);
-  auto bytes = marked ? store_backup(in, request) : marked.failure();
+  auto bytes =
+      marked ? store_backup(in, outcome.plan, request) : marked.failure();
   if (!bytes) {
     static_cast<void>(remove_backup_files(in, companions));
-    return {{}, inventory ? bytes.failure() : inventory.failure()};
+    in.tested_at.reset();
+    return inventory ? bytes.failure() : inventory.failure();
   }
   saved.bytes = *bytes;
   auto removed =
       inventory
-          ? remove_backup_files(
-                in, inventory->expired_files(in.writer, request.now, in.retain))
+          ? remove_backup_files(in, inventory->expired_files(
+                                        in.writer, request.now, target.retain))
           : inventory.failure();
   process_jobs().report(backup_retention_job, removed);
   if (!removed)
     log::warn("agent.snapshot: failed to remove old backups: {}",
               removed.failure().text);
-  return {saved};
+  outcome.newest = saved;
+  return {};
 }
 
 } // namespace
@@ -204,15 +284,23 @@ backup_label backup_label_of(const storage::state& contents) {
 }
 
 backup_writer_actor::behavior_type
-backup_writer(backup_writer_ptr self, std::shared_ptr<backup_folder> folder) {
-  PRAETOR_ASSERT(folder && folder->store && !folder->path.empty());
-  self->state.folder = std::move(folder);
+backup_writer(backup_writer_ptr self,
+              std::shared_ptr<backup_writer_parts> parts) {
+  static_cast<backup_writer_parts&>(self->state) = std::move(*parts);
   return {
       [=](at::read, const backup_search& search) {
-        return look(*self->state.folder, search);
+        backup_outcome outcome;
+        if (choose_backup_target(self->state, search.current, outcome))
+          if (auto ok = look(self->state, search, outcome); !ok)
+            outcome.failure = ok.failure();
+        return outcome;
       },
-      [=](at::save, const backup_request& asked) {
-        return save(*self->state.folder, asked);
+      [=](at::save, const backup_request& request) {
+        backup_outcome outcome;
+        if (choose_backup_target(self->state, request, outcome))
+          if (auto ok = save(self->state, request, outcome); !ok)
+            outcome.failure = ok.failure();
+        return outcome;
       },
   };
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/backup/backup_plan.hpp"
 #include "actors/backup/backup_store.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "protocol/base/backup_retention.hpp"
@@ -16,12 +17,12 @@ struct backup_request {
   state_ptr state;
   std::uint64_t in_term = 0;
   wall_ns now = 0;
-  backup_servers servers;
+  backup_context cluster;
 };
 
 /// A search for the newest backup up to `time_max`. Local.
 struct backup_search {
-  std::optional<backup_request> leader; // a follower only tests its access
+  backup_request current; // a follower only tests its access
   wall_ns time_max = 0;
 };
 
@@ -29,6 +30,10 @@ struct backup_search {
 struct backup_outcome {
   std::optional<backup_entry> newest;
   error failure{errc::ok, {}};
+  backup_plan plan = {};
+  std::string fallback_cause = {}; // why the target is the plan's fallback
+  std::string unreadable = {};     // describes the backups whose key is missing
+  std::size_t unencrypted = 0;     // backups, although there is a key
 };
 
 using backup_writer_actor = caf::typed_actor<
@@ -38,13 +43,18 @@ using backup_writer_actor = caf::typed_actor<
     /// Writes a backup, verifies it, and removes the oldest ones.
     caf::replies_to<at::save, backup_request>::with<backup_outcome>>;
 
+struct backup_writer_parts {
+  backup_settings settings;
+  std::string server_id;
+  bool has_random_node_id = false;
+  std::function<std::unique_ptr<backup_store>(const std::string&)> open =
+      open_backup_store;
+  backup_key_reader read_keys = http::read_backup_keys;
+};
+
 struct backup_folder {
   std::unique_ptr<backup_store> store;
-  std::string path;
-  std::string key_file;   // empty: backups are not encrypted
-  std::size_t retain = 0; // 0: all
-  span interval{};
-  bool has_random_node_id = false;
+  std::optional<wall_ns> tested_at; // the last successful test of a write
 
   // The ID under which this server writes during one term as the leader.
   std::string writer;
@@ -52,10 +62,10 @@ struct backup_folder {
   wall_ns writer_since = 0;
 };
 
-struct backup_writer_state {
+struct backup_writer_state : backup_writer_parts {
   backup_writer_state() = default;
   static inline const char* name = "backup_writer";
-  std::shared_ptr<backup_folder> folder;
+  std::map<std::string, backup_folder> folders; // by path
 };
 
 using backup_writer_ptr =
@@ -63,11 +73,13 @@ using backup_writer_ptr =
 
 /// Blocks while it works, so it is spawned detached.
 backup_writer_actor::behavior_type
-backup_writer(backup_writer_ptr self, std::shared_ptr<backup_folder> folder);
+backup_writer(backup_writer_ptr self,
+              std::shared_ptr<backup_writer_parts> parts);
 
 } // namespace praetor::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::backup_search)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::backup_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::backup_outcome)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::shared_ptr<praetor::actors::backup_folder>)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
+    std::shared_ptr<praetor::actors::backup_writer_parts>)

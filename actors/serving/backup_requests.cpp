@@ -14,8 +14,8 @@
 namespace praetor::actors {
 
 struct backup_access {
-  backup_settings settings;
-  std::unique_ptr<backup_store> store; // of the worker; null without a path
+  backup_settings settings;            // of the worker, like the store
+  std::unique_ptr<backup_store> store; // null without a path
   blocking_worker worker;
   std::atomic<int> pending = 0;
 };
@@ -30,6 +30,13 @@ http::rendered_ptr backup_part_reply(std::string bytes) {
   response->content_type = "application/octet-stream";
   response->body = std::make_shared<const std::string>(std::move(bytes));
   return response;
+}
+
+void follow_backup_target(backup_access& access, const backup_target& target) {
+  access.settings.encryption_key_file = target.key_file;
+  if (std::exchange(access.settings.path, target.path) != target.path)
+    access.store =
+        target.path.empty() ? nullptr : open_backup_store(target.path);
 }
 
 result<std::string> list_own_backups(backup_access& access) {
@@ -76,7 +83,10 @@ struct backup_call {
     using outcome = result<http::rendered_ptr>;
     const bool is_json = is_list();
     const bool pretty = action.pretty;
+    const auto target = with->backups->load()->target;
     const std::function<outcome()> render = [=]() -> outcome {
+      if (target)
+        follow_backup_target(*access, *target);
       auto body = job(*access);
       --access->pending;
       if (!body)

@@ -87,6 +87,14 @@ http::backup_status describe_backups(const backup_report& report, wall_ns now) {
         age_in_seconds(*report.last, now), report.last->bytes};
   status.failure = report.failure;
   status.failed_at = report.failed_at;
+  status.warning = report.warning;
+  if (const auto& target = report.target; target && status.is_enabled) {
+    status.location = target->path;
+    status.interval_seconds =
+        static_cast<std::uint64_t>(target->interval / std::chrono::seconds(1));
+    status.retain = target->retain;
+    status.key = target->key;
+  }
   return status;
 }
 

@@ -196,8 +196,8 @@ constexpr agent_flag agent_flag_table[] = {
      "snapshot.encryption_key_file",
      "File with a key from keygen that encrypts scheduled backups."},
     {"snapshot-path", value_type::string, "snapshot.path",
-     "Directory or s3://BUCKET/PREFIX for scheduled backups. Servers inherit a "
-     "bucket in cluster join."},
+     "Directory or s3://BUCKET/PREFIX for the scheduled backups of the "
+     "cluster."},
     {"syslog", value_type::boolean, "enable_syslog",
      "Also write the log to syslog."},
     {"ui", value_type::boolean, "ui", "Enable the built-in web UI."},

@@ -29,7 +29,8 @@ def other_server(binary, home):
     key.write_text(run(binary, "keygen").ok().out, "utf-8-sig", newline="\r\n")
     first = Host(binary, "s1", f"-snapshot-path={home}",
                  f"-snapshot-encryption-key-file={key}").start()
-    second = first.add("s2", "server")
+    (home / "own").mkdir()
+    second = first.add("s2", "server", snapshot={"path": str(home / "own")})
     first.until_voters(2)
     values = [os.urandom(500_000) for _ in range(5)]  # two parts
     for number, value in enumerate(values):

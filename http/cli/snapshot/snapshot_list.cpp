@@ -33,7 +33,7 @@ result<boost::json::value> list_backups_at(call& c, const std::string& path) {
 
 std::string backup_table(const boost::json::value& list) {
   std::vector<row> rows{
-      {"Name", "Time", "Size", "Cluster", "Hosts", "Location"}};
+      {"Name", "Time", "Size", "Cluster", "Hosts", "Location", "Key"}};
   bool has_join = false;
   for (const auto& backup : items_of(member_of(list, "Backups"))) {
     auto cluster = text_of(backup, "Cluster");
@@ -48,9 +48,10 @@ std::string backup_table(const boost::json::value& list) {
       cluster = hosts = "-";
     else if (cluster == text_of(list, "Cluster"))
       cluster = "this";
+    auto key = text_of(backup, "Key");
     rows.push_back({text_of(backup, "Name"), text_of(backup, "Time"),
                     std::to_string(number_of(backup, "Size")), cluster, hosts,
-                    location});
+                    location, key.empty() ? "unknown" : key});
   }
   if (rows.size() == 1)
     return "No backups were found.";

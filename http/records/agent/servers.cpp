@@ -183,6 +183,13 @@ rendered_ptr render_backup_status(const backup_status& backups, bool pretty) {
   } else {
     json.null();
   }
+  if (backups.is_enabled) {
+    json.field("Location", backups.location);
+    json.field("IntervalSeconds", backups.interval_seconds);
+    json.field("Retain", backups.retain);
+    json.field("Key", backups.key);
+    json.field("Warning", backups.warning);
+  }
   json.end_object();
   return json_reply(std::move(body), pretty);
 }

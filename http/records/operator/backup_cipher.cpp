@@ -3,6 +3,7 @@
 #include "http/file.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/text_file.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
 
@@ -89,6 +90,11 @@ result<backup_keys> read_backup_keys(const std::string& path) {
   if (keys.empty())
     return invalid;
   return keys;
+}
+
+std::string backup_key_fingerprint(const std::string& key) {
+  constexpr std::size_t digits = 12;
+  return sha256(key).substr(0, digits);
 }
 
 result<chunk_source> encrypt_backup(const std::string& key,

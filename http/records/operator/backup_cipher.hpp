@@ -19,6 +19,9 @@ using backup_keys = std::vector<std::string>;
 /// Reads one base64 key from each line. An empty path yields no keys.
 result<backup_keys> read_backup_keys(const std::string& path);
 
+/// The first 12 hexadecimal digits of the key's SHA-256.
+std::string backup_key_fingerprint(const std::string& key);
+
 result<chunk_source> encrypt_backup(const std::string& key, chunk_source plain);
 
 /// Returns fewer than `size` bytes only at the end of the file.

@@ -16,16 +16,15 @@ struct keeper_fixture {
   std::shared_ptr<storage::simulated_disk> shared_disk =
       std::make_shared<storage::simulated_disk>();
   storage::simulated_disk& disk = *shared_disk;
-  std::shared_ptr<backup_folder> folder = make_folder();
   std::shared_ptr<backup_reports> reports = no_backups();
   backup_keeper_actor keeper = spawn_keeper();
 
-  std::shared_ptr<backup_folder> make_folder() {
-    auto made = std::make_shared<backup_folder>();
-    made->store = open_backup_directory(shared_disk, "b");
-    made->path = "b";
-    made->retain = 2;
-    return made;
+  std::shared_ptr<backup_writer_parts> make_writer() {
+    auto parts = std::make_shared<backup_writer_parts>();
+    parts->open = std::bind_front(open_backup_directory, shared_disk);
+    parts->settings.path = "b";
+    parts->settings.retain = 2;
+    return parts;
   }
   wall_ns wall() const { return world.time.now().time_since_epoch().count(); }
   backup_keeper_actor spawn_keeper() {
@@ -39,16 +38,19 @@ struct keeper_fixture {
       return caf::message_handler{
           [](at::read, read_mode) { return read_index_reply{}; }};
     });
-    made->writer = world.spawn(backup_writer, folder);
+    made->writer = world.spawn(backup_writer, make_writer());
     made->readers = raft.readers;
     made->reports = reports;
     made->time = &world.time;
-    made->interval = 1h;
-    made->folder = "b";
+    made->target.interval = 1h;
+    made->target.path = "b";
     made->wall = [this] { return wall(); };
     return world.spawn(backup_keeper, std::move(made));
   }
-  std::size_t backups() { return find_backups(*folder->store->list()).size(); }
+  std::size_t backups() {
+    return find_backups(*open_backup_directory(shared_disk, "b")->list())
+        .size();
+  }
 };
 
 TEST_CASE_FIXTURE(keeper_fixture, "only a leader makes backups, on schedule") {
@@ -93,6 +95,18 @@ TEST_CASE_FIXTURE(keeper_fixture, "a failure is told, and tried again soon") {
   world.pass(backup_retry);
   CHECK(backups() == 1);
   CHECK(reports->load()->failure == "");
+}
+
+TEST_CASE_FIXTURE(keeper_fixture, "a deleted backup no longer counts") {
+  world.tell(keeper, at::lead::value, true);
+  world.pass(1s);
+  REQUIRE(disk.remove(reports->load()->last_file));
+  world.pass(1min);
+  CHECK_FALSE(reports->load()->last);
+  CHECK(reports->load()->warning.ends_with(".snap is no longer in b"));
+  world.pass(1h);
+  CHECK(backups() == 1);
+  CHECK(reports->load()->warning == "");
 }
 
 } // namespace backup_keeper_test

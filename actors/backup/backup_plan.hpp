@@ -1,0 +1,40 @@
+#pragma once
+
+// Combines one server's settings for backups with the cluster's policy.
+
+#include "actors/backup/backup_report.hpp"
+#include "actors/config/backup_settings.hpp"
+#include "http/records/operator/backup_cipher.hpp"
+#include "protocol/base/backup_retention.hpp"
+#include "protocol/model/backup_policy.hpp"
+
+namespace praetor::actors {
+
+/// What a server knows about its cluster.
+struct backup_context {
+  std::shared_ptr<const model::backup_policy> policy;
+  backup_servers servers;
+  bool leads = false;
+  bool is_shared = false; // the feature gate is open, and there is a leader
+  bool operator==(const backup_context&) const = default;
+};
+
+struct backup_plan {
+  backup_target target;
+  /// This server's own directory, in case it cannot use the cluster's location.
+  std::string fallback;
+  /// The first is the target's key. After a failure, nothing may be saved.
+  result<http::backup_keys> keys = http::backup_keys();
+  std::string conflict; // the settings that differ from the cluster's
+  std::optional<model::backup_policy> update; // to propose
+};
+
+using backup_key_reader =
+    std::function<result<http::backup_keys>(const std::string& path)>;
+
+backup_plan plan_backups(const std::string& server_id,
+                         const backup_settings& own,
+                         const backup_context& context,
+                         const backup_key_reader& read_keys);
+
+} // namespace praetor::actors
