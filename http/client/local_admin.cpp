@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+#include <thread>
 #include <unistd.h>
 
 namespace praetor::http::client {
@@ -133,7 +134,49 @@ status use_admin_socket(const std::optional<std::string>& data_dir,
   return {};
 }
 
+bool is_missing_path(const std::string& path) {
+  return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT;
+}
+
+// Without the wait, a command could miss the socket of a starting agent, and
+// then reach its HTTP port without a token. Other agents' commands must not
+// wait.
+void await_admin_socket(const overrides& flags, const environment& env,
+                        bool has_address, const settings& resolved) {
+  using namespace std::chrono_literals;
+  const auto data_dir = local_data_dir(flags, env);
+  const auto directory = data_dir + "/" + admin_directory_name;
+  auto patience = [&]() -> std::chrono::milliseconds {
+    if (flags.data_dir)
+      return 5s;
+    if (is_missing_path(directory))
+      return data_dir != packaged_data_dir && !data_dir.empty() &&
+                     is_missing_path(data_dir)
+                 ? 500ms
+                 : 0ms;
+    return !has_address || is_servers_address(directory, resolved) ||
+                   is_missing_path(directory + "/" + admin_addresses_name)
+               ? 3s
+               : 0s;
+  };
+  auto pinned = pin_admin_directory(data_dir);
+  for (auto waited = 0ms; waited < patience(); waited += 50ms) {
+    if (!pinned)
+      pinned = pin_admin_directory(data_dir);
+    auto listener = pinned ? listener_process(*pinned + "/" + admin_socket_name)
+                           : pinned.failure();
+    if (listener || listener.failure().code != errc::unavailable)
+      return;
+    std::this_thread::sleep_for(50ms);
+  }
+}
+
 } // namespace
+
+std::string local_data_dir(const overrides& flags, const environment& env) {
+  return flags.data_dir.value_or(
+      env("PRAETOR_DATA_DIR").value_or(packaged_data_dir));
+}
 
 result<std::string> pin_admin_directory(const std::string& data_dir) {
   auto path = data_dir + "/" + admin_directory_name;
@@ -156,6 +199,7 @@ status select_local_admin(const overrides& flags, const environment& env,
   bool has_address = !flags.address.value_or("").empty();
   const bool has_token_flag = flags.token || flags.token_file;
   if (flags.data_dir) {
+    await_admin_socket(flags, env, has_address, resolved);
     if (auto ok = use_admin_socket(flags.data_dir, has_address, is_for_agent,
                                    resolved);
         !ok)
@@ -167,6 +211,7 @@ status select_local_admin(const overrides& flags, const environment& env,
       !look_up(env, "HTTP_TOKEN_FILE").value_or("").empty())
     return {};
   has_address = has_address || !look_up(env, "HTTP_ADDR").value_or("").empty();
+  await_admin_socket(flags, env, has_address, resolved);
   // After a failure, the command runs without a token, as on any other host.
   static_cast<void>(use_admin_socket(env("PRAETOR_DATA_DIR"), has_address,
                                      is_for_agent, resolved));

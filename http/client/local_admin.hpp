@@ -19,10 +19,12 @@ inline constexpr const char* admin_addresses_name = "http-addresses";
 /// even if the directory is renamed. The path of a socket has only 107 bytes.
 result<std::string> pin_admin_directory(const std::string& data_dir);
 
+std::string local_data_dir(const overrides& flags, const environment& env);
+
 /// Directs `resolved` to the server of -data-dir, or fails. Without that flag,
 /// does so for this host's server if it is accessible, and if neither a token
 /// nor another agent was selected. A client agent qualifies only for a command
-/// that `is_for_agent`.
+/// that `is_for_agent`. Waits briefly for an agent that may be starting.
 status select_local_admin(const overrides& flags, const environment& env,
                           settings& resolved, bool is_for_agent = false);
 

@@ -63,7 +63,8 @@ int join_token_create(call& c) {
   // request below reports any failure.
   if (!api->how().admin_token.empty())
     static_cast<void>(wait_for_cluster(
-        c.how.data_dir.value_or(client::packaged_data_dir), server_start_wait));
+        client::local_data_dir(c.how, client::process_environment()),
+        server_start_wait));
   boost::json::object body{{"Role", role},
                            {"TTL", ttl},
                            {"Uses", uses},
