@@ -1,8 +1,11 @@
 #include "actors/backup/restore_enrollment.hpp"
 
+#include "http/pki/generated_tokens.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "storage/state/enrollment/revoked_nodes.hpp"
 #include "storage/state/enrollment/table.hpp"
+
+#include <algorithm>
 
 namespace praetor::actors {
 
@@ -18,6 +21,11 @@ status prepare_enrollment(storage::state& backup,
   auto trust = std::make_shared<model::cluster_trust>(*saved);
   if (auto ok = http::succeed_agent_cas(*trust, *current); !ok)
     return named("its agent CA is unusable", ok.failure());
+  auto tokens = running.enrollment->tokens.values("");
+  std::ranges::copy(backup.enrollment->tokens.values(""),
+                    std::back_inserter(tokens));
+  if (auto ok = http::retain_token_root(*trust, tokens); !ok)
+    return ok;
   auto table = std::make_shared<storage::enrollment_table>(*backup.enrollment);
   table->trust = std::move(trust);
   backup.enrollment = std::move(table);

@@ -141,8 +141,8 @@ model::host_identity identity_for(const storage::enrollment_table& table,
   model::host_identity identity;
   identity.host = host;
   identity.trust = *table.trust;
-  identity.trust.rotation.clear();
   if (host.role == model::host_role::client) {
+    identity.trust.rotation.clear();
     identity.restored_cas = restored_ca_pins(identity.trust);
     std::erase_if(identity.trust.authorities,
                   [](const model::agent_ca& ca) { return ca.key.empty(); });

@@ -292,6 +292,8 @@ status gossip_service::open(io::loop& on, const agent_config& config,
       self.tags[host_proof_tag] =
           http::membership_proof(identity->host, id, self.at.host);
       saved_servers_ = identity->gossip_addresses;
+      if (identity->host.forget_after != span{})
+        self.tags["ephemeral"] = "1";
     }
   if (config.server && !config.dev_mode) {
     auto mode = load_token_mode(config.data_dir, has_history);

@@ -17,6 +17,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include <algorithm>
+#include <iostream>
 #include <netdb.h>
 #include <unistd.h>
 
@@ -68,7 +69,8 @@ founding_session::founding_session(agent_config config, std::string secret,
       election_(http::host_id_for(credential), servers) {}
 
 status founding_session::configure(io::link_tls& tls) const {
-  auto root = http::derive_agent_ca(secret_, wall_seconds());
+  auto root =
+      http::derive_agent_ca(http::join_secret_hash(secret_), wall_seconds());
   if (!root)
     return root.failure();
   auto names = make_host_request(config_, {});
@@ -184,6 +186,10 @@ status check_no_server_runs(const agent_config& config) {
                       "cluster, remove "
                       "that address from retry_join and start_join.");
   }
+  if (!addresses.empty())
+    std::cerr << "Warning: no server responds at the join addresses, so this "
+                 "is a new cluster. Under automation, use 'praetor cluster "
+                 "token generate', which waits for them.\n";
   return {};
 }
 

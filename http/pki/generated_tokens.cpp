@@ -8,6 +8,12 @@
 #include <array>
 
 namespace praetor::http {
+namespace {
+
+/// Identifies the stored records, so it must not change.
+constexpr const char* generated_token_description = "cluster token generate";
+
+} // namespace
 
 result<model::join_token>
 generate_server_token(const model::founding_plan& plan,
@@ -19,7 +25,7 @@ generate_server_token(const model::founding_plan& plan,
     return fail(errc::io, "failed to generate a secret");
   auto secret = std::string(model::generated_secret_prefix) +
                 to_hex(std::string(bytes.begin(), bytes.end()));
-  auto root = derive_agent_ca(secret, 0);
+  auto root = derive_agent_ca(join_secret_hash(secret), 0);
   if (!root)
     return root.failure();
   return model::join_token{.role = model::host_role::server,
@@ -41,23 +47,19 @@ status bind_to_tokens(model::host_identity& founder,
                       const model::join_token& server_token) {
   const auto plan = server_token.founding.value_or(model::founding_plan());
   const auto now = founder.host.enrolled_at;
-  auto root = derive_agent_ca(server_token.secret, now / std::nano::den);
+  auto root = derive_agent_ca(join_secret_hash(server_token.secret),
+                              now / std::nano::den);
   if (!root)
     return root.failure();
-  auto& trust = founder.trust;
-  const auto ca = trust.authorities.front();
-  trust.authorities = {*root, ca};
-  trust.lineage = {root->certificate};
-  if (auto ok = activate_agent_ca(trust, ca.pin); !ok)
+  if (auto ok = extend_lineage(founder.trust, *root); !ok)
     return ok;
-  trust.authorities = {ca};
   for (const auto& token : {client_token_of(server_token), server_token}) {
     const bool is_server = token.role == model::host_role::server;
     founder.first_tokens.push_back(
         {.id = join_token_id(token.secret),
          .secret_hash = join_secret_hash(token.secret),
          .role = token.role,
-         .description = "cluster token generate",
+         .description = generated_token_description,
          .created_at = now,
          .expires_at = now + plan.ttl.count(),
          .uses = is_server ? 1U : 0U,
@@ -66,6 +68,23 @@ status bind_to_tokens(model::host_identity& founder,
   founder.host.join_token_id = join_token_id(server_token.secret);
   founder.token_addresses = server_token.addresses;
   return {};
+}
+
+status retain_token_root(
+    model::cluster_trust& trust,
+    const std::vector<std::shared_ptr<const model::join_token_record>>&
+        tokens) {
+  const model::join_token_record* newest = nullptr;
+  for (const auto& token : tokens)
+    if (token->role == model::host_role::server &&
+        token->description == generated_token_description &&
+        (newest == nullptr || token->created_at > newest->created_at))
+      newest = token.get();
+  if (newest == nullptr || trust.lineage.size() < ca_lineage_max)
+    return {};
+  auto root =
+      derive_agent_ca(newest->secret_hash, newest->created_at / std::nano::den);
+  return root ? extend_lineage(trust, *root) : root.failure();
 }
 
 } // namespace praetor::http

@@ -9,6 +9,8 @@
 #include "protocol/model/enrollment/identity.hpp"
 #include "protocol/model/enrollment/join_token.hpp"
 
+#include <memory>
+
 namespace praetor::http {
 
 result<model::join_token>
@@ -19,5 +21,10 @@ model::join_token client_token_of(const model::join_token& server_token);
 /// Makes the new cluster of `founder` that of both tokens.
 status bind_to_tokens(model::host_identity& founder,
                       const model::join_token& server_token);
+
+/// Keeps generated tokens usable when the lineage has dropped its oldest CAs.
+status retain_token_root(
+    model::cluster_trust& trust,
+    const std::vector<std::shared_ptr<const model::join_token_record>>& tokens);
 
 } // namespace praetor::http

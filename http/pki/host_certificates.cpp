@@ -4,6 +4,7 @@
 #include "http/pki/maker.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/enrollment/rotation.hpp"
 
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
@@ -72,6 +73,11 @@ server_chain(const model::cluster_trust& trust) {
   std::set<std::string> pins;
   for (const auto& certificate : parse_certificates(join_with(chain, "")))
     pins.insert(pin_of(*certificate));
+  // If the next CA signed the old ones, their keys would outlast the rotation.
+  if (auto progress = model::rotation_of(trust);
+      progress.running.ca &&
+      progress.phase == model::rotation_phase::installing)
+    pins.insert(trust.authorities.back().pin);
   for (const auto& ca : trust.authorities) {
     if (pins.contains(ca.pin) || ca.key.empty())
       continue;
@@ -136,9 +142,9 @@ result<model::agent_ca> make_agent_ca(std::int64_t now) {
   return self_sign_agent_ca({}, now);
 }
 
-result<model::agent_ca> derive_agent_ca(std::string_view secret,
+result<model::agent_ca> derive_agent_ca(std::string_view secret_hash,
                                         std::int64_t now) {
-  auto scalar = hex_digest("praetor CA " + std::string(secret));
+  auto scalar = hex_digest("praetor CA " + std::string(secret_hash));
   scalar.replace(0, 1, "7"); // keeps it below the order of the curve
   // An ECPrivateKey of RFC 5915 on P-256. OpenSSL computes the public key.
   const auto hex = "30310201010420" + scalar + "a00a06082a8648ce3d030107";
@@ -191,6 +197,18 @@ bool is_in_lineage(const model::cluster_trust& trust, std::string_view pin) {
   return std::ranges::any_of(
       parse_certificates(join_with(trust.lineage, "")),
       [&](const auto& certificate) { return pin_of(*certificate) == pin; });
+}
+
+status extend_lineage(model::cluster_trust& trust,
+                      const model::agent_ca& root) {
+  if (trust.lineage.empty() || is_in_lineage(trust, root.pin))
+    return {};
+  auto link = endorse_agent_ca(trust.lineage.back(), root);
+  if (!link)
+    return link.failure();
+  trust.lineage.back() = *link;
+  trust.lineage.push_back(root.certificate);
+  return {};
 }
 
 status succeed_agent_cas(model::cluster_trust& backup,

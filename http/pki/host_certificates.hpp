@@ -12,8 +12,8 @@ namespace praetor::http {
 inline constexpr std::size_t ca_lineage_max = 16;
 
 result<model::agent_ca> make_agent_ca(std::int64_t now);
-/// A CA whose key, and thus its pin, follows from the secret.
-result<model::agent_ca> derive_agent_ca(std::string_view secret,
+/// A CA whose key, and thus its pin, follows from a `join_secret_hash`.
+result<model::agent_ca> derive_agent_ca(std::string_view secret_hash,
                                         std::int64_t now);
 /// Validates an operator's own CA.
 result<model::agent_ca> import_agent_ca(const issued_pair& pem,
@@ -21,6 +21,8 @@ result<model::agent_ca> import_agent_ca(const issued_pair& pem,
 /// Makes a trusted CA the signing one, and extends the lineage. It does not
 /// change the generation.
 status activate_agent_ca(model::cluster_trust& trust, std::string_view pin);
+/// Lets `root` sign the end of the lineage, unless it is a part of that.
+status extend_lineage(model::cluster_trust& trust, const model::agent_ca& root);
 bool is_in_lineage(const model::cluster_trust& trust, std::string_view pin);
 /// For a restore into new servers: makes their CA the successor of the backup's
 /// CAs, which lose their keys. Changes nothing if hosts could not verify that.

@@ -7,6 +7,7 @@
 #include "actors/enrollment/rotation/survey.hpp"
 #include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
+#include "http/pki/generated_tokens.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "storage/state/enrollment/table.hpp"
 
@@ -91,8 +92,9 @@ void execute_rotation_step(rotation_driver_ptr self,
 // Fails if the work is stalled.
 result<model::rotation_step>
 plan_rotation_step(const rotation_driver_state& state,
-                   const model::cluster_trust& trust,
+                   const storage::enrollment_table& table,
                    const model::rotation_survey& survey) {
+  const auto& trust = *table.trust;
   using kind = model::rotation_step::kind;
   auto progress = model::rotation_of(trust);
   if (progress.is_done()) {
@@ -106,10 +108,14 @@ plan_rotation_step(const rotation_driver_state& state,
   // With a clock that is behind, the new CA would expire early.
   auto now =
       std::max(wall_now(), state.shared->enrollment.witnessed_time.load());
+  auto activate = [&](model::cluster_trust& next, std::string_view pin) {
+    auto ok = http::activate_agent_ca(next, pin);
+    return ok ? http::retain_token_root(next, table.tokens.values("")) : ok;
+  };
   auto step = model::next_rotation_step(
       trust, survey,
-      {[now] { return http::make_agent_ca(now / std::nano::den); },
-       http::activate_agent_ca, make_rotated_gossip_key});
+      {[now] { return http::make_agent_ca(now / std::nano::den); }, activate,
+       make_rotated_gossip_key});
   if (!step || step->action != kind::wait)
     return step;
   if (auto blocker = model::rotation_blocker(progress, survey);
@@ -134,7 +140,7 @@ void drive_rotation(rotation_driver_ptr self, const cluster_view& raft) {
   }
   auto survey = survey_rotation(*newest, raft, *state.shared);
   survey.waited = state.time->now() - state.generation_seen_at;
-  auto step = plan_rotation_step(state, *trust, survey);
+  auto step = plan_rotation_step(state, *newest->enrollment, survey);
   if (!step) {
     state.next_survey_at = state.time->now() + rotation_slow_tick;
     finish_rotation_step(self, step.failure());

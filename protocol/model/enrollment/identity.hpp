@@ -39,7 +39,7 @@ struct host_request {
 
 struct host_identity {
   host_record host;
-  /// Without `rotation`, and for a client agent without the CAs' keys.
+  /// For a client agent, without `rotation` and the CAs' keys.
   cluster_trust trust;
   std::string settings; // as for auto_config
   /// The RPC and gossip addresses of the current servers.
