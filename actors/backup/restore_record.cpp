@@ -67,10 +67,10 @@ http::rendered_ptr render_record_restore(const http::key_restore_action& action,
   return http::json_reply(std::move(body), action.pretty);
 }
 
-// A dry run must fail if the restore would.
+// Checks the command as a client's write, so that a dry run fails alike.
 status rehearse_record_restore(storage::state state, model::command command,
                                model::feature_set features) {
-  auto write = admit(command, {command_origin::restore_plan, state, features});
+  auto write = admit(command, {command_origin::api, state, features});
   if (!write)
     return write.failure();
   state.journal = {};

@@ -6,6 +6,7 @@ import { text_difference } from './differences.js';
 import { button, dialog, notice, row, shown } from './parts.js';
 import { may_write, may_write_entry } from './permissions.js';
 
+const BUILT_IN_ID = '00000000-0000-0000-0000-0000000000';
 const HIDDEN_FIELDS = ['CreateIndex', 'ModifyIndex', 'Hash'];
 const EFFECTS = { create: 'will be created again', update: 'will change',
                   delete: 'will be deleted' };
@@ -13,7 +14,7 @@ const EFFECTS = { create: 'will be created again', update: 'will change',
 // The record of a change, if it can be restored.
 export function revertible({ Kind, Name, Before, After }) {
   const record = After || Before;
-  if (Kind === 'policy' || Kind === 'role')
+  if (Kind === 'role' || (Kind === 'policy' && !record.ID.startsWith(BUILT_IN_ID)))
     return { kind: Kind, key: record.ID, title: `${Kind} ${Name}` };
   if (Kind !== 'config' && Kind !== 'intention') return null;
   const key = Kind === 'config' ? Name : `service-intentions/${record.DestinationName}`;

@@ -28,7 +28,7 @@ def allows(server, token):
 @test("a policy and a role are restored alone, even after their deletion")
 def acl_records(binary, home):
     server = Host(binary, "s1").start()
-    client = server.add("c1")
+    client = server.add("c1.example")  # such a name needs a policy
     empty = index_of(server)
     policy = put_acl(server, "policy", Name="p", Rules=READ)["ID"]
     role = put_acl(server, "role", Name="r", Policies=[{"ID": policy}])["ID"]
@@ -62,6 +62,12 @@ def acl_records(binary, home):
         restore("policy", "p", f"-token={token['SecretID']}").err,
         "Permission denied",
     )
+    contains(restore("policy", "global-management").err, "built-in")
+    *_, of_host = server.admin(
+        "GET", f"/v1/changes?kind=policy&before={empty + 1}"
+    ).json()
+    before_join = f"-at={of_host['Index'] - 1}"
+    contains(restore("policy", of_host["Name"], before_join).err, "depends on")
     contains(restore("policy", "typo").err, "did not exist")
     equal(allows(server, token), False)
     restore("policy", "p").ok()

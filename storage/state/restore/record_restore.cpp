@@ -1,6 +1,7 @@
 #include "storage/state/restore/record_restore.hpp"
 
 #include "protocol/model/acl/acl_templates.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/acl/acl_access.hpp"
 #include "storage/state/history/read_intact.hpp"
@@ -166,6 +167,8 @@ status record_restorer::plan_policy() {
       model::change_kind::policy,
       [&](const std::string& id) { return now_.acl.policy(id); },
       [&](const std::string& name) { return now_.acl.policy_named(name); });
+  if (current && model::builtin_policy(current->id))
+    return bad_input("a built-in policy cannot be restored");
   // Their variables must be checked against the tokens that use them.
   if ((current && is_template_record(*current)) ||
       (earlier && is_template_record(*earlier)))
