@@ -184,12 +184,14 @@ int cluster_scrape_config(call& c) {
   else
     c.to.err << "Pass -discover to follow new hosts, and to load the alerts "
                 "with rule_files.\n";
+  // In Prometheus 2.42, service discovery has no default type of authorization.
   c.to.out << "scrape_configs:\n"
               "  - job_name: praetor\n"
               "    scheme: https\n"
               "    metrics_path: /v1/agent/metrics\n"
               "    params: {format: [prometheus]}\n"
-           << "    authorization:" << (discovers ? " &praetor_token" : "")
+           << "    authorization:"
+           << (discovers ? " &praetor_token\n      type: Bearer" : "")
            << "\n      credentials: " << yaml_string(*token)
            << "\n    tls_config:" << (discovers ? " &praetor_tls" : "")
            << "\n      " << *ca << '\n'
