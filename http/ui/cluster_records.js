@@ -5,7 +5,7 @@ import { by, count, duration, moment, size } from './format.js';
 import { member_state } from './members.js';
 import { command, facts, link, link_to, notice, quiet, shown, status, url } from './parts.js';
 import { may } from './permissions.js';
-import { table } from './table.js';
+import { short_table, table } from './table.js';
 
 const BACKUPS_MAX = 10;
 
@@ -46,7 +46,7 @@ function host_table(view, { Hosts, Generation }) {
     keys: host.Revoked ? '–' : host.Generation < Generation ? 'pending' : 'current' }));
   // Hosts that need attention come first.
   hosts.sort(by(host => host.Node)).sort(by(host => ['alive', 'revoked'].indexOf(host.state)));
-  return table(view, 'hosts', 'Enrolled hosts', host_columns, hosts, host => host.ID);
+  return short_table(view, 'hosts', 'Enrolled hosts', host_columns, hosts, host => host.ID);
 }
 
 export function host_section(view) {

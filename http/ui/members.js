@@ -2,9 +2,9 @@
 
 import { own_node } from './api.js';
 import { round_trip } from './coordinates.js';
-import { duration } from './format.js';
+import { by, duration } from './format.js';
 import { link_to, shown, status } from './parts.js';
-import { table } from './table.js';
+import { short_table } from './table.js';
 
 // The API's numbers for the states.
 const STATES = ['none', 'alive', 'leaving', 'left', 'failed'];
@@ -30,5 +30,8 @@ function columns(places) {
   ];
 }
 
+// Members that need attention come first, and then the servers.
 export const members_table = (view, members, places) =>
-  table(view, 'members', 'Members', columns(places), members, one => one.Name);
+  short_table(view, 'members', 'Members', columns(places),
+    [...members].sort(by(member => Number(role(member) === 'client')))
+      .sort(by(member => ['alive', 'left'].indexOf(member_state(member)))), one => one.Name);

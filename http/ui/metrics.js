@@ -4,7 +4,7 @@
 import { h } from './view.js';
 import { number, size } from './format.js';
 import { quiet, shown } from './parts.js';
-import { table } from './table.js';
+import { short_table } from './table.js';
 
 const BUSY = /\b(?:loop\.(\d+)\.cpu_ms|actor\.(\w+)\.busy_ms)$/;
 const MAILBOX = /\bactor\.(\w+)\.mailbox$/;
@@ -21,7 +21,7 @@ function value_of({ Name, Value, Count, Mean, Max }) {
 }
 
 const columns = [
-  { title: 'Metric', class: 'name', sort: name_of, cell: one => shown(name_of(one)) },
+  { title: 'Metric', sort: name_of, cell: one => shown(name_of(one)) },
   { title: 'Value', cell: value_of },
 ];
 
@@ -63,9 +63,9 @@ export function metrics_section(view, metrics, busy) {
     .filter(one => !BUSY.test(one.Name) && !MAILBOX.test(one.Name));
   return h('section', { key: 'metrics' },
     h('h2', null, 'Event loops and actors of this agent'),
-    busy?.length ? table(view, 'busy', 'Utilization', busy_columns, busy, one => one.name)
+    busy?.length ? short_table(view, 'busy', 'Utilization', busy_columns, busy, one => one.name)
       : quiet(has_loops(metrics) ? 'Measuring' : 'This agent reports no utilization metrics.'),
     h('h2', null, 'Metrics of this agent'),
     metrics.text ? quiet(metrics.text)
-      : table(view, 'metrics', 'Metrics', columns, others, name_of));
+      : short_table(view, 'metrics', 'Metrics', columns, others, name_of));
 }

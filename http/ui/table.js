@@ -1,11 +1,13 @@
 // Tables of any length: of a long one, only the visible rows are in the page.
 
 import { h } from './view.js';
-import { by } from './format.js';
+import { by, number } from './format.js';
+import { button, row as action_row } from './parts.js';
 
 // The heights of a row, as in style.css.
 const ROW_PIXELS = 44, COMPACT_PIXELS = 28;
 const WHOLE_ROWS_MAX = 200; // up to this, the browser's own search finds all
+const SHORT_ROWS = 10;
 const ROWS_AROUND = 12; // drawn above and below the visible ones, for smooth scrolling
 
 // Kept in the browser, as it is a matter of the screen and the eyes.
@@ -89,4 +91,15 @@ export function table(view, id, caption, columns, rows, key_of, options = {}) {
       list.slice(from, to).map((one, i) =>
         [row(one, from + i), detail_row('details ' + key_of(one), details?.(one))]),
       !limit && gap('below', list.length - to, visible_columns(columns))));
+}
+
+// For a page with several tables: shows the first rows until the reader asks for all.
+export function short_table(view, id, caption, columns, rows, key_of) {
+  const is_whole = view.query.has(`all-${id}`);
+  return [
+    rows.length > SHORT_ROWS && action_row(button(
+      is_whole ? `Show the first ${SHORT_ROWS}` : `Show all ${number(rows.length)}`,
+      () => view.set_query(`all-${id}`, is_whole ? '' : '1'),
+      { 'aria-expanded': String(is_whole) })),
+    table(view, id, caption, columns, rows, key_of, is_whole ? {} : { limit: SHORT_ROWS })];
 }

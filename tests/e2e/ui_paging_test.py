@@ -9,6 +9,17 @@ WITHOUT_PAGING = """const fetch_now = window.fetch;
   window.fetch = (path, how) =>
     fetch_now(path.replace(/\\b(paged|search)=/g, 'ignored='), how);"""
 
+# One of the 5,000 hosts has failed.
+MANY_HOSTS = """const fetch_real = window.fetch;
+  const names = Array.from({ length: 5000 }, (_, i) => `host-${i}`);
+  window.fetch = async (path, how) =>
+    path.includes('agent/members') ? Response.json(names.map((Name, i) => ({
+      Name, Addr: '10.0.0.1', Port: 8301, Tags: {}, Status: i == 4321 ? 4 : 1
+    }))) : path.includes('operator/cluster') ? Response.json({
+      Enabled: true, Hosts: names.map(Node => ({
+        Node, ID: Node, Role: 'client', EnrolledAt: '2026-01-01T00:00:00Z' }))
+    }) : fetch_real(path, how);"""
+
 
 def start_agent(binary):
     node = Node(binary, "-node=own").start()
@@ -70,6 +81,20 @@ def earlier_server(binary):
         browse(start_agent(binary))
     finally:
         tab.devtools("Page.removeScriptToEvaluateOnNewDocument", **script)
+
+
+@test("the cluster page stays short, and shows failed hosts first")
+def large_cluster(binary):
+    tab = see(Node(binary).start(), "cluster", "1 member")
+    tab.js(MANY_HOSTS)
+    tab.click_text("Refresh")
+    for table in ".of-members", ".of-hosts":
+        tab.until_text("host-4321", f"{table} tbody tr")
+    height = "return document.documentElement.scrollHeight"
+    check(tab.js(height) < 4000, f"{tab.js(height)} pixels")
+    tab.keep_picture("large-cluster")
+    tab.click("main button[aria-expanded=false]")
+    until("all hosts", lambda: tab.js(height) > 100000)
 
 
 if __name__ == "__main__":

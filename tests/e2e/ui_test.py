@@ -425,7 +425,7 @@ def coordination(binary):
 @test("the cluster shows Raft, autopilot, members and metrics")
 def cluster(binary):
     node = Node(binary, "-node=one").start()
-    tab = see(node, "dc1/cluster", "Raft")
+    tab = see(node, "dc1/cluster?all-busy=1&all-metrics=1", "Raft")
     for part in ("leader", "healthy", "1 member", "alive",
                  f"{node.address}:8300", "consul.raft.applied_index",
                  "loop 0", "raft_peer", "Queued messages"):
