@@ -32,8 +32,8 @@ constexpr job_kind backup_access_job{
 constexpr job_kind backup_settings_job{
     .name = "backup-settings",
     .problem = "The backup settings differ from the cluster's",
-    .advice = "Remove the setting from this server. To change the cluster's "
-              "value, set the new one on every server.",
+    .advice = "If this value is the intended one, set it on every server. "
+              "Otherwise, remove it from this one.",
     .grace = std::chrono::seconds(5)};
 constexpr job_kind backup_policy_job{
     .name = "backup-policy",

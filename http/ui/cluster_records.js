@@ -59,6 +59,8 @@ export function host_section(view) {
 const backup_columns = [
   { title: 'Saved', class: 'saved', cell: backup => moment(backup.Time) },
   { title: 'Size', class: 'number', cell: backup => size(backup.Size) },
+  { title: 'Key', class: 'key second',
+    cell: ({ Key }) => Key === 'none' ? 'not encrypted' : Key || 'unknown' },
   { title: 'Location', class: 'location', cell: ({ Location, Servers, NeedsJoin }) => [
     Servers?.length > 0 && !Location.startsWith('s3://') && [shown(Servers.join(', ')), ': '],
     shown(Location),
@@ -79,13 +81,24 @@ function backup_list(view) {
       count(list.Backups.length, 'backup')}, run `, command('praetor snapshot list'))];
 }
 
+function schedule_facts({ Last, Location, IntervalSeconds, Retain, Key }, list) {
+  // A new leader may not see the backups on its predecessor's disk.
+  const listed = list?.Backups.find(backup => list.Cluster && backup.Cluster === list.Cluster);
+  return facts(
+    ['Last successful backup', Last ? `${duration(Math.max(Last.AgeSeconds, 1))} ago`
+      : listed ? moment(listed.Time) : 'none'],
+    ...Location ? [['Location', shown(Location)],
+      ['Schedule', `every ${duration(IntervalSeconds)}, keeping ${Retain || 'all'}`],
+      ['Encryption key', Key || 'none']] : []);
+}
+
 export function backup_section(view) {
   const { is: schedule, text } = view.data.backups;
-  const { Enabled, Last, Failure } = schedule || {};
+  const { Enabled, Failure, Warning } = schedule || {};
   return h('section', { key: 'backups' }, h('h2', null, 'Backups'),
     Failure && notice('bad', `The backup of ${moment(Failure.Time)} failed`, shown(Failure.Reason)),
-    Last ? facts(['Last successful backup', `${duration(Math.max(Last.AgeSeconds, 1))} ago`])
-      : quiet(text || (Enabled ? 'No backup has succeeded yet.'
-        : 'Scheduled backups are disabled: snapshot.path is not set on the leader.')),
+    Warning && notice('care', 'Check the backups', shown(Warning)),
+    Enabled ? schedule_facts(schedule, view.backup_files?.is)
+      : quiet(text || 'Scheduled backups are disabled: snapshot.path is not set.'),
     (schedule || view.backup_files?.is) && backup_list(view));
 }
