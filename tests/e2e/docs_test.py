@@ -73,9 +73,7 @@ def run_command(shell, command, seconds):
     def is_final():
         nonlocal status, output
         status, output = execute(command.text)
-        # A server may open its sockets while a command is choosing one.
         was_refused = ("connection refused" in output.lower()
-                       or "Run the command on a server, as root" in output
                        or status == CURL_FAILED_TO_CONNECT)
         return is_expected() or not (was_refused or READ.match(command.text))
 

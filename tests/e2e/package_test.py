@@ -157,9 +157,11 @@ def join_under_systemd(machine, role):
     machine.run(f"{token('create')} -role={role} >good && "
                 f"{token('create')} -role={role} >bad && "
                 f"{token('revoke')} @bad").ok()
-    contains(machine.run("praetor cluster join @bad").err, "revoked")
-    until("the previous agent", lambda: "127.0.0.1:8301" in machine.run(
-        "praetor members").out)
+    bad, cause = (("@bad", "revoked") if role == "client"
+                  else ("$(head -c 50 good)", "truncated"))
+    contains(machine.run(f"praetor cluster join {bad}").err, cause)
+    check(machine.run("systemctl start praetor").code != 0,
+          "the loopback server runs after a failed join")
     join = f"praetor cluster join $(cat good) -node={role} -bind=127.0.0.1"
     machine.run("systemctl kill -s STOP peer").ok()
     machine.run(f"systemd-run -u join-{role} {join}").ok()
@@ -174,6 +176,11 @@ def join_under_systemd(machine, role):
     contains(machine.run(join).ok().out, f"is already a {role}")
     machine.run("systemctl is-enabled praetor").ok()
     if role == "client":
+        # The agent cannot start, because the peer has that address.
+        contains(machine.run(f"{join} -client=127.0.0.2").err,
+                 "previous settings")
+        until("the previous agent", lambda: "peer" in machine.run(
+            "praetor members").out)
         for restarts in True, False:  # only the first token has a new address
             show_pid = "systemctl show -p MainPID praetor"
             before = machine.run(show_pid).out

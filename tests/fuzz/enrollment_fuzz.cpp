@@ -1,6 +1,7 @@
 // Any bytes as a join token, a host's request, its identity, a snapshot record
 // and a log entry of enrollment.
 
+#include "protocol/model/enrollment/founding.hpp"
 #include "protocol/model/enrollment/identity.hpp"
 #include "protocol/model/enrollment/join_token.hpp"
 #include "storage/state/enrollment/snapshot.hpp"
@@ -18,6 +19,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (auto identity = model::decode_host_identity(input))
     PRAETOR_ASSERT(*model::decode_host_identity(
                        encode_host_identity(*identity)) == *identity);
+  if (auto ballot = model::decode_ballot(input))
+    PRAETOR_ASSERT(encode_ballot(*ballot) == input);
 
   storage::state state;
   auto apply = [&](const model::enrollment_command& command) {

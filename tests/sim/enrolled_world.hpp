@@ -5,6 +5,7 @@
 // state, and gossip is reduced to its keys.
 
 #include "actors/backup/restore_enrollment.hpp"
+#include "actors/enrollment/absence_tracker.hpp"
 #include "actors/enrollment/admission.hpp"
 #include "actors/enrollment/record_times.hpp"
 #include "actors/enrollment/rejoin.hpp"
@@ -13,8 +14,10 @@
 #include "actors/enrollment/secrets.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "http/pki/agent_certificates.hpp"
+#include "http/pki/generated_tokens.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "protocol/model/enrollment/clock_witnesses.hpp"
+#include "protocol/model/enrollment/founding.hpp"
 #include "protocol/model/enrollment/identity_refresh.hpp"
 #include "storage/state/codec.hpp"
 
@@ -62,6 +65,7 @@ struct enrolled_world {
   model::clock_witnesses clocks;
   instant generation_at;
   int serial = 0;
+  model::join_token generated; // the server token of the start-up texts
 
   std::string unique(std::size_t size = 32) {
     auto text = std::to_string(++serial);
@@ -111,8 +115,9 @@ struct enrolled_world {
     if (host.is_server()) {
       auto table = state.enrollment;
       host.tls->set_restored_cas(restored_ca_pins(identity.trust));
-      host.tls->set_revoked_hosts(
-          [table](auto id) { return table->revoked.get(id) != nullptr; });
+      host.tls->set_revoked_hosts([table](auto id) {
+        return table->revoked.get(id) || table->forgotten.get(id);
+      });
       host.tls->set_enrolled_hosts(
           [table](auto id) { return table->hosts.get(id) != nullptr; });
     }
@@ -168,6 +173,9 @@ struct enrolled_world {
 
   result<host_identity> serve(const sim_host& server,
                               const model::host_request& request) {
+    if (auto gone =
+            find_forgotten_host(state, http::host_id_for(request.credential)))
+      change(model::host_readmit{gone->id});
     auto host = authenticate_host(state, request, false);
     if (!host)
       return host.failure();
@@ -234,10 +242,14 @@ struct enrolled_world {
     if (rotation_of(trust()).is_done())
       return start_automatic_rotation();
     auto time = std::max(wall(*servers[0]), clocks.reached(now));
+    auto activate = [&](model::cluster_trust& next, std::string_view pin) {
+      REQUIRE(http::activate_agent_ca(next, pin));
+      return http::retain_token_root(next, state.enrollment->tokens.values(""));
+    };
     auto step = *next_rotation_step(
         trust(), survey(),
-        {[&] { return http::make_agent_ca(time / std::nano::den); },
-         http::activate_agent_ca, [&] { return unique(); }});
+        {[&] { return http::make_agent_ca(time / std::nano::den); }, activate,
+         [&] { return unique(); }});
     if (step.action == model::rotation_step::kind::propose)
       change(step.change);
   }
@@ -348,8 +360,9 @@ struct enrolled_world {
     return host;
   }
 
-  /// `cluster init`, which discards the previous servers and their state.
-  void init() {
+  /// `cluster init`, or a won election. Discards the previous servers and their
+  /// state.
+  void init(bool has_generated_token = false) {
     auto& host = add_machine();
     model::host_request request;
     request.credential = host.credential;
@@ -363,13 +376,55 @@ struct enrolled_world {
     state = storage::state();
     clocks = {};
     servers = {&host};
-    change(model::trust_create{identity.trust, identity.host});
+    if (has_generated_token)
+      REQUIRE(http::bind_to_tokens(identity, generated));
+    for (const auto& first : founding_changes(identity))
+      change(first);
     start(host, identity);
+  }
+
+  /// Some of three servers boot without data, at random times. The others do
+  /// not vote. Returns the number of winners.
+  int elect_founders(std::size_t empty_servers) {
+    std::vector<std::string> ids;
+    std::vector<model::founding_election> elections;
+    while (ids.size() < empty_servers)
+      elections.emplace_back(ids.emplace_back(std::to_string(rng.next())), 3);
+    std::set<std::size_t> booted;
+    std::set<std::size_t> winners;
+    for (int round = 0; round < 300; ++round, now += 1s) {
+      const auto caller = rng.below(empty_servers);
+      booted.insert(caller);
+      auto& own = elections[caller];
+      const auto candidate = own.begin_round(now) ? ids[caller] : "";
+      for (std::size_t peer = 0; peer < 3; ++peer)
+        if (booted.contains(peer) && rng.below(10) > 0)
+          own.record("", elections[peer].vote(candidate, now));
+        else
+          own.record("", {});
+      if (own.end_round(now))
+        winners.insert(caller);
+    }
+    return static_cast<int>(winners.size());
+  }
+
+  /// The token of the role's start-up text, unless the manual asks for another.
+  model::join_token choose_token(host_role role, const std::string& name) {
+    auto token = role == host_role::server ? generated
+                                           : http::client_token_of(generated);
+    auto record = find_join_token(state, http::join_token_id(token.secret));
+    auto holder = find_host_by_name(state, name);
+    if (!record || !check_usable(*record, wall(*servers[0])) ||
+        (holder && !holder->is_replaced) || rng.below(4) == 0)
+      return create_token(role);
+    if (role == host_role::server)
+      REQUIRE(elect_founders(1 + rng.below(2)) == 0);
+    return token;
   }
 
   /// `cluster join` on a new machine.
   void join(host_role role, const std::string& name) {
-    auto token = create_token(role);
+    auto token = choose_token(role, name);
     auto& host = add_machine();
     verify_pin(host, token);
     start(host, *enroll(host, name, token));

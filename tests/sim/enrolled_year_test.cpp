@@ -1,5 +1,6 @@
 // A year of an enrolled cluster, with an incident each week. The operator takes
-// only the steps of docs/secure-cluster.md and docs/replace-host.md.
+// only the steps of docs/secure-cluster.md, docs/cloud-init.md and
+// docs/replace-host.md.
 
 #include "tests/sim/enrolled_world.hpp"
 #include "tests/support/seed.hpp"
@@ -12,6 +13,7 @@ struct enrolled_year : enrolled_world {
   using enrolled_world::enrolled_world;
 
   std::deque<storage::state> backups;
+  std::deque<sim_host> terminated; // ephemeral hosts
 
   template <class Items>
   auto& any_of(Items& items) {
@@ -81,13 +83,54 @@ struct enrolled_year : enrolled_world {
     if (host.is_server() && &host == servers[0])
       clocks = {};
     std::erase(servers, &host);
+    change(model::host_readmit{host.record().id});
     if (auto record = state.enrollment->hosts.get(host.record().id)) {
       change(model::trust_update{*request_revocation(trust(), {}, *record)});
       commit(model::catalog_deregister{record->node, "", ""});
     }
   }
 
+  void create_cluster() {
+    const bool has_generated_token = rng.below(4) > 0;
+    if (has_generated_token)
+      REQUIRE(elect_founders(3) == 1);
+    init(has_generated_token);
+  }
+
+  void scale_out_and_in() {
+    join(host_role::client, unique());
+    if (hosts.back().record().forget_after == span{})
+      return revoke(hosts.back());
+    terminated.push_back(hosts.back());
+    hosts.pop_back();
+  }
+
+  // Hosts that are only down or cut off are forgotten too, and then return.
+  void forget_absent_hosts() {
+    std::vector<sim_host*> absent;
+    for (auto* group : {&hosts, &terminated})
+      for (auto& host : *group)
+        if (auto record = state.enrollment->hosts.get(host.record().id);
+            record && record->forget_after != span{} &&
+            (group == &terminated || !host.is_up)) {
+          commit(model::catalog_deregister{record->node, "", ""});
+          absent.push_back(&host);
+        }
+    absence_tracker tracker;
+    for (int review = 0; review < 2; ++review)
+      for (const auto& step :
+           tracker.review(state, model::forget_after_default, wall(*servers[0]),
+                          clocks.reached(now)))
+        change(step);
+    for (auto* host : absent) {
+      check_locked_out(*host, false);
+      start(*host, host->identity());
+    }
+  }
+
   void replace(sim_host& host) {
+    if (rng.below(2) == 0)
+      change(model::host_release_name{host.record().id});
     revoke(host);
     repair();
     if (rng.below(2) == 0)
@@ -116,7 +159,7 @@ struct enrolled_year : enrolled_world {
     const auto address = servers[0]->address;
     for (auto* server : servers)
       server->is_revoked = true;
-    init();
+    create_cluster();
     if (rng.below(3) > 0)
       servers[0]->address = address;
     restore(backup);
@@ -154,7 +197,7 @@ struct enrolled_year : enrolled_world {
   }
 
   void cause_incident() {
-    const auto kind = rng.below(10);
+    const auto kind = rng.below(11);
     if (kind < 2) {
       change_clocks();
     } else if (kind < 4) {
@@ -169,6 +212,8 @@ struct enrolled_year : enrolled_world {
       restore_in_place();
     } else if (kind == 8) {
       lose_all_servers();
+    } else if (kind == 9) {
+      scale_out_and_in();
     } else {
       any_client().is_up = false;
     }
@@ -207,7 +252,22 @@ struct enrolled_year : enrolled_world {
       REQUIRE(!connects(any_client(), forger));
   }
 
+  // The holder of the server token can sign certificates with its root CA.
+  void check_root_is_untrusted() {
+    auto identity = servers[0]->identity();
+    auto root = *http::derive_agent_ca(http::join_secret_hash(generated.secret),
+                                       seconds(*servers[0]));
+    identity.trust.authorities = {root};
+    identity.trust.lineage = {root.certificate};
+    sim_host forger;
+    forger.is_revoked = true;
+    start(forger, identity);
+    REQUIRE(!connects(forger, *servers[0]));
+    REQUIRE(!connects(any_client(), forger));
+  }
+
   void begin_week(bool starts_all) {
+    forget_absent_hosts();
     now += 7 * day;
     for (auto& host : hosts)
       if (!host.is_up && !host.is_revoked && (starts_all || rng.below(3) == 0))
@@ -216,9 +276,12 @@ struct enrolled_year : enrolled_world {
   }
 
   void run() {
-    init();
+    generated = *http::generate_server_token(
+        {.forget_after = model::forget_after_default}, {});
+    create_cluster();
     for (int i = 0; i < 5; ++i)
       join(i < 2 ? host_role::server : host_role::client, unique());
+    check_root_is_untrusted();
     for (int week = 0; week < 52; ++week) {
       CAPTURE(week);
       begin_week(week % 8 == 0);
@@ -231,6 +294,8 @@ struct enrolled_year : enrolled_world {
     }
     begin_week(true);
     begin_week(true);
+    for (const auto& host : terminated)
+      REQUIRE(!state.acl.token_of_secret(host.record().agent_token.secret));
     for (auto& host : hosts)
       if (host.is_revoked)
         check_locked_out(host, true);
@@ -238,6 +303,25 @@ struct enrolled_year : enrolled_world {
         check_works(host);
   }
 };
+
+TEST_CASE("generated tokens outlast the lineage, which no new CA signs") {
+  enrolled_year world(tests::seed());
+  world.generated = *http::generate_server_token({}, {});
+  world.init(true);
+  auto& server = *world.servers[0];
+  for (std::size_t i = 0; i < http::ca_lineage_max + 2; ++i) {
+    world.change(model::trust_update{
+        *request_rotation(world.trust(), {}, {.ca = true}, false)});
+    world.lead();
+    while (!world.is_current(server))
+      world.refresh(server);
+    REQUIRE(world.trust().authorities.size() == 2);
+    CHECK(
+        server.identity().certificate.ends_with(world.trust().lineage.back()));
+    world.settle();
+    world.verify_pin(server, world.generated);
+  }
+}
 
 TEST_CASE("after a year, exactly the hosts that were not revoked work") {
   for (std::uint64_t i = 0; i < tests::sweep_size(10); ++i) {

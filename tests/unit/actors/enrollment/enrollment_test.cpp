@@ -1,4 +1,5 @@
 #include "actors/base/wall_clock.hpp"
+#include "actors/enrollment/absence_tracker.hpp"
 #include "actors/enrollment/admission.hpp"
 #include "actors/enrollment/api_records.hpp"
 #include "actors/enrollment/record_times.hpp"
@@ -11,6 +12,8 @@
 #include "protocol/model/enrollment/rotation.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
+#include "storage/state/enrollment/snapshot.hpp"
+#include "storage/state/review/review.hpp"
 #include "tests/support/actor_world.hpp"
 
 #include <doctest/doctest.h>
@@ -161,6 +164,107 @@ TEST_CASE_FIXTURE(enrolled_cluster, "a live node keeps its name") {
   member.is_alive = false;
   CHECK(!check(false, web.enrolled_at));
   CHECK(check(false));
+}
+
+TEST_CASE_FIXTURE(enrolled_cluster,
+                  "a successor waits until gossip notices the loss") {
+  model::host_request request;
+  request.node = founder.node;
+  request.role = host_role::server;
+  const name_holder member{"id", true, true, "10.0.0.1"};
+  auto gives_up = [&](const std::string& raft_peer) {
+    return is_join_rejection(
+        check_name_is_free(state, request, &member, false, 0, {raft_peer})
+            .failure());
+  };
+  CHECK(gives_up("10.0.0.1:8300"));
+  CHECK(!gives_up("10.0.0.2:8300")); // after `recover`
+  request.addresses = {member.address};
+  CHECK(!gives_up("10.0.0.1:8300"));
+}
+
+struct ephemeral_group : enrolled_cluster {
+  static constexpr wall_ns day = span(24h).count();
+  model::host_record web = member("web");
+  wall_ns start = web.enrolled_at;
+  absence_tracker tracker;
+
+  ephemeral_group() {
+    token = {.id = "group",
+             .secret_hash = "",
+             .description = "",
+             .created_at = start,
+             .expires_at = start + (90 * day),
+             .forget_after = 10min};
+    REQUIRE(apply(model::join_token_create{token}).empty());
+    REQUIRE(enroll(web).empty());
+    lead({});
+  }
+  static model::host_record member(const std::string& node) {
+    auto record = host(node);
+    record.join_token_id = "group";
+    return record;
+  }
+  void lead(span time, int own_days = 0, int witnessed_days = 0) {
+    for (const auto& change :
+         tracker.review(state, time, start + (own_days * day),
+                        start + (witnessed_days * day)))
+      REQUIRE(apply(change).empty());
+  }
+  bool returns() {
+    return apply(model::host_readmit{web.id}).empty() && has_tokens(web);
+  }
+};
+
+TEST_CASE_FIXTURE(ephemeral_group,
+                  "a forgotten host returns until that is ruled out") {
+  const auto backup = state;
+  lead(9min);
+  CHECK(has_tokens(web));
+  lead(1min);
+  CHECK(has_tokens(founder));
+  for (const auto& archive : {backup, state}) {
+    restore(archive);
+    CHECK(!has_tokens(web));
+    CHECK(!find_host_by_name(state, "web"));
+  }
+  SUBCASE("from a snapshot, and with one wrong clock") {
+    auto saved = state;
+    state.enrollment = nullptr;
+    each_enrollment_record_from(saved, "", [&](auto&, auto& bytes) {
+      return restore_enrollment_record(state, bytes).has_value();
+    });
+    lead(1s, 31, 0);
+    lead(1s, 0, 31);
+    CHECK(returns());
+    CHECK(is_ephemeral_node(state, "web"));
+  }
+  SUBCASE("after a month") {
+    lead(1s, 31, 31);
+    CHECK(!returns());
+  }
+  SUBCASE("after its name is taken") {
+    REQUIRE(enroll(member("web")).empty());
+    CHECK(!returns());
+  }
+  SUBCASE("after its token is revoked") {
+    REQUIRE(apply(model::join_token_revoke{token.id}).empty());
+    CHECK(!returns());
+  }
+}
+
+TEST_CASE_FIXTURE(ephemeral_group,
+                  "doctor warns before a group's token expires") {
+  auto warnings_on_day = [&](int number) {
+    storage::review_findings findings;
+    review_join_tokens(state, {.now = start + (number * day)}, findings);
+    return std::ranges::count(findings, health::severity::warning,
+                              &health::finding::level);
+  };
+  CHECK(warnings_on_day(75) == 0);
+  CHECK(warnings_on_day(77) == 1);
+  REQUIRE(apply(model::join_token_revoke{token.id}).empty());
+  CHECK(warnings_on_day(77) == 0);
 }
 
 TEST_CASE_FIXTURE(enrolled_cluster, "the ACL API cannot lock a host out") {
