@@ -5,11 +5,15 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace praetor {
 
 /// The accessor ID in an ACL denial, or an empty string.
 std::string denied_accessor(std::string_view text);
+/// The resource and the name that an ACL denial forbids to write, such as
+/// "service" and "web". Both are empty for any other text.
+std::pair<std::string, std::string> denied_write(std::string_view text);
 /// A server's response to an enrolled host.
 bool is_host_revoked(std::string_view text);
 /// For the error of a connection.

@@ -204,6 +204,23 @@ std::string denied_accessor(std::string_view text) {
   return std::string(text.substr(0, text.find('\'')));
 }
 
+std::pair<std::string, std::string> denied_write(std::string_view text) {
+  constexpr std::string_view before = "lacks permission '";
+  constexpr std::string_view between = ":write' on \"";
+  const auto start = text.find(before);
+  if (start == std::string_view::npos)
+    return {};
+  text.remove_prefix(start + before.size());
+  const auto resource = text.substr(0, text.find(':'));
+  if (!text.substr(resource.size()).starts_with(between))
+    return {};
+  text.remove_prefix(resource.size() + between.size());
+  const auto end = text.find_first_of("\"\\");
+  if (end == std::string_view::npos || text[end] != '"')
+    return {}; // the name has escapes
+  return {std::string(resource), std::string(text.substr(0, end))};
+}
+
 bool is_host_revoked(std::string_view text) {
   return text.starts_with("this host was revoked");
 }

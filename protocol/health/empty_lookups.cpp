@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 namespace praetor::health {
 namespace lookup_rules {
@@ -19,6 +20,15 @@ constexpr span pause_margin = std::chrono::seconds(10);
 
 std::string read_rule(const char* kind, std::string_view name = {}) {
   return kind + (" " + model::quoted(name)) + R"( { policy = "read" })";
+}
+
+bool is_about_keys(const empty_lookup& lookup) {
+  return lookup.target == lookup_target::keys ||
+         lookup.target == lookup_target::key_write;
+}
+
+bool is_write(const empty_lookup& lookup) {
+  return lookup.target >= lookup_target::service_write;
 }
 
 // The rules must fit the subject. The others appear once these are granted.
@@ -38,12 +48,16 @@ std::string join_rules(const std::set<std::string>& rules) {
 
 agent_problem problem_for(const empty_lookup& lookup,
                           const std::set<std::string>& rules) {
-  const bool is_keys = lookup.target == lookup_target::keys;
+  const bool is_keys = is_about_keys(lookup);
+  const std::string client = lookup.sends_token
+                                 ? "a client on {hosts}"
+                                 : "a client without a token on {hosts}";
+  const std::string hidden = is_keys ? "keys" : "services or nodes";
   agent_problem problem{
       severity::warning, permissions_check,
-      std::string("ACLs hide the ") + (is_keys ? "keys" : "services or nodes") +
-          " that a client " + (lookup.sends_token ? "" : "without a token ") +
-          "on {hosts} keeps asking for",
+      is_write(lookup)
+          ? "ACLs deny a write that " + client + " keeps retrying"
+          : "ACLs hide the " + hidden + " that " + client + " keeps asking for",
       ""};
   if (lookup.sends_token)
     problem.advice =
@@ -53,7 +67,8 @@ agent_problem problem_for(const empty_lookup& lookup,
     problem.advice =
         std::string("Give it a token, as in docs/recipes.md: praetor acl token "
                     "create -templated-policy=") +
-        (is_keys ? "builtin/application -var=name:NAME" : "builtin/discovery");
+        (is_keys || is_write(lookup) ? "builtin/application -var=name:NAME"
+                                     : "builtin/discovery");
   problem.subject = join_rules(rules);
   return problem;
 }
@@ -86,6 +101,11 @@ std::vector<std::string> missing_rules(const empty_lookup& lookup,
     if (!rights.allows_reading_any(kind))
       rules.push_back(read_rule(rule));
   };
+  auto need_write = [&](resource kind, const std::string& rule) {
+    if (!rights.allows(kind, lookup.name, model::access::write))
+      rules.push_back(rule + " " + model::quoted(lookup.name) +
+                      R"( { policy = "write" })");
+  };
   switch (lookup.target) {
   case lookup_target::service:
     need_name(resource::service, "service");
@@ -96,7 +116,8 @@ std::vector<std::string> missing_rules(const empty_lookup& lookup,
     break;
   case lookup_target::services:
     need_any(resource::service, "service_prefix");
-    if (!rules.empty()) // the client will ask for their instances next
+    // The client will ask for instances next, and a filter already reads them.
+    if (!rules.empty() || rights.allows_reading_all(resource::service))
       need_any(resource::node, "node_prefix");
     break;
   case lookup_target::checks:
@@ -113,6 +134,15 @@ std::vector<std::string> missing_rules(const empty_lookup& lookup,
   case lookup_target::keys:
     if (!rights.allows_reading_below(lookup.name))
       rules.push_back(read_rule("key_prefix", lookup.name));
+    break;
+  case lookup_target::service_write:
+    need_write(resource::service, "service");
+    break;
+  case lookup_target::session_write:
+    need_write(resource::session, "session");
+    break;
+  case lookup_target::key_write:
+    need_write(resource::key, "key");
     break;
   case lookup_target::none:
     break;
@@ -133,9 +163,11 @@ void empty_lookups::entry::repeat(instant now) {
   ++rounds;
 }
 
+// A blocking query comes from a program, which will ask again.
 bool empty_lookups::entry::is_persistent() const {
-  return rounds >= lookup_rules::rounds_min &&
-         last - first >= lookup_rules::lasting_time;
+  using namespace lookup_rules;
+  return (rounds >= rounds_min && last - first >= lasting_time) ||
+         last_watched - first >= lasting_time;
 }
 
 // Lookups of absent names must not keep out those that lack a permission.
@@ -167,9 +199,18 @@ empty_lookup* empty_lookups::count(key id, instant now) {
   return &lookups_.emplace(id, entry{{}, now, now}).first->second.lookup;
 }
 
-empty_lookups::waiter empty_lookups::wait(key id) const {
-  auto found = lookups_.find(id);
-  return found == lookups_.end() ? nullptr : found->second.waiters;
+empty_lookups::waiter empty_lookups::wait(key id, instant now) {
+  if (auto found = lookups_.find(id); found != lookups_.end()) {
+    found->second.last_watched = now;
+    return found->second.waiters;
+  }
+  // Spring watches its prefixes in turn, for almost a minute each.
+  for (auto other = lookups_.lower_bound({id.first, 0});
+       other != lookups_.end() && other->first.first == id.first; ++other)
+    if (other->second.lookup.target == lookup_target::keys &&
+        other->second.lookup.is_confirmed)
+      return other->second.other_waiters;
+  return nullptr;
 }
 
 std::vector<std::string> empty_lookups::advance(instant now, span interval) {
@@ -178,6 +219,8 @@ std::vector<std::string> empty_lookups::advance(instant now, span interval) {
   for (auto& [id, stored] : lookups_) {
     if (stored.waiters.use_count() > 1)
       stored.repeat(now);
+    if (stored.other_waiters.use_count() > 1)
+      stored.last_watched = now;
     if (stored.is_persistent())
       secrets.insert(stored.lookup.secret);
     const auto* rights = rights_of(stored.lookup);
@@ -186,9 +229,10 @@ std::vector<std::string> empty_lookups::advance(instant now, span interval) {
   }
   std::erase_if(lookups_, [&](const auto& item) {
     const entry& stored = item.second;
-    return now - stored.last > (stored.is_persistent()
-                                    ? stored.longest_pause + pause_margin
-                                    : pause_max);
+    const bool has_rhythm =
+        stored.is_persistent() && stored.last - stored.first >= lasting_time;
+    return now - stored.last >
+           (has_rhythm ? stored.longest_pause + pause_margin : pause_max);
   });
   std::erase_if(
       tokens_, [&](const auto& item) { return !secrets.contains(item.first); });
@@ -221,24 +265,25 @@ empty_lookups::problems(const std::string& node) const {
     std::set<std::string> rules;
   };
   // Keys are separate, because fewer readers may see their names.
-  std::map<std::pair<std::string, bool>, needs> by_client;
+  std::map<std::tuple<std::string, bool, bool>, needs> by_client;
   for (const auto& [id, stored] : lookups_) {
     const auto& lookup = stored.lookup;
     if (const auto* rights = rights_of(lookup);
         rights && stored.is_persistent())
       for (auto& rule : missing_rules(lookup, *rights)) {
         auto& client = by_client[{describe_client(lookup, *rights),
-                                  lookup.target == lookup_target::keys}];
+                                  is_about_keys(lookup), is_write(lookup)}];
         client.example = &lookup;
         client.rules.insert(std::move(rule));
       }
   }
   std::vector<agent_problem> found;
-  for (const auto& [client, needed] : by_client) {
+  for (const auto& [group, needed] : by_client) {
+    const auto& client = std::get<std::string>(group);
     auto problem = problem_for(*needed.example, needed.rules);
-    problem.detail = "On " + node + ": " + client.first + ".";
+    problem.detail = "On " + node + ": " + client + ".";
     if (auto same = std::ranges::find(found, problem); same != found.end())
-      same->detail += " Also " + client.first + ".";
+      same->detail += " Also " + client + ".";
     else
       found.push_back(std::move(problem));
   }

@@ -2,6 +2,7 @@
 
 // ACLs filter a list instead of denying it, so a missing permission looks like
 // missing data. This finds the clients that get nothing, again and again.
+// Denied writes count too, because some programs retry them without a word.
 
 #include "protocol/health/agent_report.hpp"
 #include "protocol/model/acl/authorizer.hpp"
@@ -22,6 +23,9 @@ enum class lookup_target : std::uint8_t {
   node,
   nodes,
   keys, // below a prefix
+  service_write,
+  session_write,
+  key_write,
 };
 
 struct empty_lookup {
@@ -54,8 +58,8 @@ public:
 
   /// Counts an empty result. If this returns an object, the caller fills it.
   empty_lookup* count(key id, instant now);
-  /// Null unless the lookup has recently had an empty result.
-  waiter wait(key id) const;
+  /// Notes a blocking query. Null unless it concerns a recent empty result.
+  waiter wait(key id, instant now);
   void forget(key id) { lookups_.erase(id); }
   bool empty() const { return lookups_.empty(); }
 
@@ -74,6 +78,8 @@ private:
     span longest_pause{};
     std::uint64_t rounds = 1; // a burst of requests is one
     waiter waiters = std::make_shared<char>();
+    waiter other_waiters = std::make_shared<char>(); // of the same client
+    instant last_watched{};
     bool is_harmless = false;
 
     void repeat(instant now);

@@ -202,7 +202,10 @@ void judge_reports(const cluster_facts& facts, std::vector<finding>& out) {
          (is_own ? "" : "The agent suggests: ") + printable(problem.advice),
          {},
          group.nodes});
-    if (!problem.subject.empty() && problem.check != permissions_check)
+    // A program that gets nothing comes before the risks in the setup.
+    if (problem.check == permissions_check)
+      std::rotate(out.begin(), out.end() - 1, out.end());
+    else if (!problem.subject.empty())
       (problem.check == "lookups" ? out.back().services
                                   : out.back().hosts) = {problem.subject};
   }

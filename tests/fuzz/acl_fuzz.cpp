@@ -3,6 +3,7 @@
 // after they were written out and after they were translated.
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/error_hints.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_custom_template.hpp"
 #include "protocol/model/acl/acl_fields.hpp"
@@ -26,6 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     if (auto rules = source->render({{"name", "a"}, {"env", "b.c"}}))
       PRAETOR_ASSERT(parse_acl_rules(write_acl_rules(*rules)));
   (void)unpacked_variables(text);
+  (void)denied_write("lacks permission '" + text);
   auto old = parse_acl_rules(text, rule_syntax::legacy);
   auto current = translate_acl_rules(text);
   if (old && current)

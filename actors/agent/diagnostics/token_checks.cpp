@@ -98,9 +98,7 @@ void examine_token(caf::scheduled_actor* self, const agent_context_ptr& context,
                    const rights_handler& done) {
   if (context->access->is_known_here(secret)) {
     auto state = context->published->state.newest();
-    if (context->published->raft.has_caught_up())
-      done(context->access->rights_of(secret, *state));
-    return;
+    return done(context->access->rights_of(secret, *state));
   }
   ask_keeper(self, {context->access, context->cluster, context->datacenters},
              {.target = "/v1/internal/acl/rules?datacenter=" +
@@ -150,9 +148,12 @@ void check_own_tokens(caf::scheduled_actor* self,
     for (const auto& job : {default_token_job, open_default_token_job})
       context->published->jobs.forget(job);
   for (const auto& secret : secrets)
-    examine_token(
-        self, context, secret, copy_use::kept,
-        [=](const auto& rights) { judge_own_token(*context, secret, rights); });
+    if (!context->access->is_known_here(secret) ||
+        context->published->raft.has_caught_up())
+      examine_token(self, context, secret, copy_use::kept,
+                    [=](const auto& rights) {
+                      judge_own_token(*context, secret, rights);
+                    });
 }
 
 std::vector<health::agent_problem>

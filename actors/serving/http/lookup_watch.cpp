@@ -6,6 +6,7 @@
 #include "actors/serving/rpc/forwarding.hpp"
 #include "http/doctor/marker.hpp"
 #include "http/options.hpp"
+#include "protocol/base/error_hints.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -76,6 +77,52 @@ bool is_application(http_session_state& session) {
          request.find_header(http::doctor::marker_header) == nullptr;
 }
 
+// Spring's health indicator never sends the application's token, and works with
+// an empty list. Its watch of the same list has parameters.
+bool is_spring_health_check(const http::request& request) {
+  return request.target == "/v1/catalog/services" &&
+         program_of(request).starts_with("Apache-HttpClient/") &&
+         http::token_of(request).empty();
+}
+
+void count_lookup(http_session_state& session, health::empty_lookups::key key,
+                  lookup_target target, std::string_view name) {
+  const auto& services = *session.services;
+  auto& board = *services.readers->source().empty_lookups;
+  const auto now = services.time->now();
+  const std::scoped_lock lock(board.mutex);
+  auto* added = board.lookups.count(key, now);
+  if (!added)
+    return;
+  const auto& request = *session.active().request;
+  auto secret = token_for(services, request);
+  if (secret == model::anonymous_secret)
+    secret.clear();
+  *added = {.target = target,
+            .name = std::string(name),
+            .secret = secret,
+            .sends_token = !secret.empty() && !http::token_of(request).empty(),
+            // A filter expression applies after the ACLs.
+            .is_confirmed = !secret.empty() && !request.has_query("filter"),
+            .address = session.stream->peer_address(),
+            .program = std::string(program_of(request))};
+  board.has_lookups.store(true, std::memory_order_relaxed);
+}
+
+void count_denial(http_session_state& session, const std::string& error_text) {
+  const auto [resource, name] = denied_write(error_text);
+  const auto target = resource == "service"   ? lookup_target::service_write
+                      : resource == "session" ? lookup_target::session_write
+                      : resource == "key"     ? lookup_target::key_write
+                                              : lookup_target::none;
+  if (target != lookup_target::none && name.size() <= name_bytes_max &&
+      session.services->access && is_application(session))
+    count_lookup(
+        session,
+        {lookup_key(session).first, std::hash<std::string>()(resource + name)},
+        target, name);
+}
+
 } // namespace
 } // namespace watched_lookups
 
@@ -96,7 +143,7 @@ void lookup_watch::begin(http_session_state& session,
     return;
   const auto key = lookup_key(session);
   const std::scoped_lock lock(board.mutex);
-  waiter_ = board.lookups.wait(key);
+  waiter_ = board.lookups.wait(key, session.services->time->now());
 }
 
 void lookup_watch::end(http_session_state& session,
@@ -104,6 +151,8 @@ void lookup_watch::end(http_session_state& session,
   using namespace watched_lookups;
   const auto target = std::exchange(target_, lookup_target::none);
   const auto waiter = std::exchange(waiter_, nullptr);
+  if (response && response->status == 403 && response->body)
+    count_denial(session, *response->body);
   if (target == lookup_target::none || !response)
     return;
   const auto& services = *session.services;
@@ -113,30 +162,19 @@ void lookup_watch::end(http_session_state& session,
                      : std::ranges::count(response->headers,
                                           "X-Consul-Results-Filtered-By-ACLs",
                                           &http::header::name) > 0) &&
-      is_application(session);
-  if (!is_suspect && (!waiter || response->status >= 500))
-    return;
-  auto& board = *services.readers->source().empty_lookups;
-  const auto key = lookup_key(session);
-  const auto now = services.time->now();
-  const std::scoped_lock lock(board.mutex);
-  if (!is_suspect)
-    return board.lookups.forget(key);
-  auto* added = board.lookups.count(key, now);
-  if (!added)
-    return;
-  const auto& request = *session.active().request;
-  const auto& path = request.path;
-  *added = {.target = target,
-            .name = path.substr(
-                path.size() - std::min<std::size_t>(name_bytes_, path.size())),
-            .secret = is_anonymous_ ? "" : token_for(services, request),
-            .sends_token = !is_anonymous_ && !http::token_of(request).empty(),
-            // A filter expression applies after the ACLs.
-            .is_confirmed = !is_anonymous_ && !request.has_query("filter"),
-            .address = session.stream->peer_address(),
-            .program = std::string(program_of(request))};
-  board.has_lookups.store(true, std::memory_order_relaxed);
+      is_application(session) &&
+      !is_spring_health_check(*session.active().request);
+  if (is_suspect) {
+    const std::string_view path = session.active().request->path;
+    count_lookup(session, lookup_key(session), target,
+                 path.substr(path.size() -
+                             std::min<std::size_t>(name_bytes_, path.size())));
+  } else if (waiter && response->status < 500) {
+    auto& board = *services.readers->source().empty_lookups;
+    const auto key = lookup_key(session);
+    const std::scoped_lock lock(board.mutex);
+    board.lookups.forget(key);
+  }
 }
 
 } // namespace praetor::actors
