@@ -13,10 +13,15 @@ NOMAD = READ_CATALOG | {"agent:db:read", "service:web:write",
                         "service:web-sidecar-proxy:write", "service:db:write"}
 GRANTED = {
     "api-gateway:web": READ_CATALOG | {"mesh::read", "service:web:write"},
+    "application:web": READ_CATALOG | {
+        "service:web:write", "service:web-sidecar-proxy:write",
+        "key:web/lock:write", "session:db:write"},
+    "discovery": READ_CATALOG | {"agent:db:read", "query:db:read"},
     "dns": READ_CATALOG | {"query:db:read"},
     "node:web": {"node:web:write", "service:db:read"},
     "nomad-client": NOMAD | {"key:db:read"},
     "nomad-server": NOMAD | {"acl::write"},
+    "registrar": NOMAD,
     "service:web": READ_CATALOG | {"service:web:write",
                                    "service:web-sidecar-proxy:write"},
 }

@@ -65,6 +65,27 @@ TEST_CASE("a node that stays as it is may be named by who adds a service") {
   CHECK(w.refusal(of_web, made) == "Unknown service 'nix' for check 'c'");
 }
 
+TEST_CASE("open discovery lets an agent register only on its own node") {
+  world cluster;
+  cluster.add("own", "db");
+  cluster.add("other", "db");
+  const authorizer agent(*parse_acl_rules(R"(node "own" { policy = "write" })"),
+                         false);
+  auto registers = [&](const char* node, const char* name, known_facts known) {
+    catalog_register write;
+    write.node.name = node;
+    write.skip_node_update = true;
+    write.service = named(name);
+    return !refused(cluster.now, agent, write, known);
+  };
+  const known_facts open{.is_from_agent = true, .has_open_discovery = true};
+  CHECK(registers("own", "web", open));
+  CHECK_FALSE(registers("other", "web", open));
+  CHECK_FALSE(registers("own", "Consul", open));
+  CHECK_FALSE(registers("own", "web", {.is_from_agent = true}));
+  CHECK_FALSE(registers("own", "web", {.has_open_discovery = true}));
+}
+
 TEST_CASE("the names of membership require node:write") {
   world w;
   w.add("n", "web");

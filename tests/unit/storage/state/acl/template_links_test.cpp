@@ -1,5 +1,6 @@
 #include "storage/state/acl/template_links.hpp"
 
+#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
@@ -59,6 +60,42 @@ TEST_CASE("a template is written only behind its gate") {
   CHECK(traits_of(write).gate(write, {}));
   CHECK_FALSE(traits_of(write).gate(
       write, {feature_set::bit(feature_id::policy_templates)}));
+}
+
+templated_policy application(const char* name) {
+  return {"builtin/application", template_variables{name}};
+}
+
+TEST_CASE("an application has its own keys, and no others") {
+  for (const auto* name : {"config", "service", "_rexec", "a/b", "a,b", ".."})
+    CHECK_FALSE(render_template(application(name)));
+  CHECK(render_template(application("grpc.health.v1.Add")));
+  const authorizer rights(
+      *parse_acl_rules(*render_template(application("userService"))), false);
+  for (const auto* key : {"userService/a", "service/userService/leader"})
+    CHECK(rights.allows(resource::key, key, access::write));
+  for (const auto* key : {"config/userService,dev/a", "config/application/a"}) {
+    CHECK(rights.allows(resource::key, key, access::read));
+    CHECK_FALSE(rights.allows(resource::key, key, access::write));
+  }
+  for (const auto* key : {"userService2/a", "config/userService2/a"})
+    CHECK_FALSE(rights.allows(resource::key, key, access::read));
+}
+
+TEST_CASE("a template for programs is gated, and exported as a policy") {
+  acl_token token{.accessor = "a", .secret = "s"};
+  token.grants.templates = {application("web")};
+  acl_change change{acl_token_put{token}};
+  const feature_set older{feature_set::bit(feature_id::program_templates)};
+  CHECK(check_program_templates(change, {}, {}));
+  CHECK_FALSE(check_program_templates(change, older, {}));
+  CHECK_FALSE(check_program_templates(change, {}, older));
+  storage::acl_table table;
+  REQUIRE(table.restore(token));
+  auto exported = without_custom_templates(table);
+  auto rules = rules_of(exported, *exported.token("a"), "dc1");
+  CHECK(rules.policies.at(0)->rules == *render_template(application("web")));
+  CHECK(rules.own == acl_rules());
 }
 
 } // namespace template_links_test
