@@ -1,17 +1,20 @@
 """A cluster from `praetor cluster init`, and what its operator does."""
 
+import base64
 import contextlib
 import itertools
+import json
 
+import recipes
 from hosts import CLIENTS, SERVERS, START_SECONDS, Agent, Process
 from node import kill_all, until
 from web import Web
 
-VERSION_KEY = "config/shop/version"
-DISCOVERY_RULES = """
-service_prefix "" { policy = "read" }
-node_prefix "" { policy = "read" }
-"""
+VERSION_KEYS = ["config/shop/version", "nginx/version"]
+DISCOVERY_RULES = [
+    'service_prefix "" { policy = "read" }',
+    'node_prefix "" { policy = "read" }',
+]
 
 
 class Datacenter(contextlib.ExitStack):
@@ -19,7 +22,8 @@ class Datacenter(contextlib.ExitStack):
         super().__init__()
         self.networks, self.home = networks, home
         self.databases = {}  # Patroni's processes, by address
-        self.version = 0  # the value of VERSION_KEY
+        self.version = 0  # the value of VERSION_KEYS
+        self.uses_recommended_settings = False
         self.unused_versions = itertools.count(1)
         self.callback(kill_all)
 
@@ -74,13 +78,35 @@ class Datacenter(contextlib.ExitStack):
         until("the cluster tolerates a failure", is_redundant, START_SECONDS, 1)
 
     def create_token(self, name, rules):
-        self.admin("PUT", "acl/policy", {"Name": name, "Rules": rules}).ok()
+        policy = {"Name": name, "Rules": "\n".join(rules)}
+        self.admin("PUT", "acl/policy", policy).ok()
         token = self.admin("PUT", "acl/token", {"Policies": [{"Name": name}]})
         return token.ok().json()["SecretID"]
 
+    def recipe_token(self, name, rules):
+        """A release without the manual's templates gets the rules instead."""
+        server = self.servers[0]
+        if not rules:
+            return ""
+        if not recipes.has_recipes(server.binary):
+            return self.create_token(name, rules)
+        output = server.as_owner(*recipes.token_command(name), "-format=json")
+        return json.loads(output.ok().out)["SecretID"]
+
+    def settings(self, file, token):
+        text = recipes.settings(file).replace("SECRET", token)
+        if not self.uses_recommended_settings:
+            text = text.partition("# Recommended")[0]
+        return text.replace("ADDRESS", self.front.address)
+
     def raise_version(self):
         version = next(self.unused_versions)
-        self.admin("PUT", f"kv/{VERSION_KEY}", str(version)).ok()
+        value = base64.b64encode(str(version).encode()).decode()
+        writes = [
+            {"KV": {"Verb": "set", "Key": key, "Value": value}}
+            for key in VERSION_KEYS
+        ]
+        self.admin("PUT", "txn", writes).ok()
         self.version = version
 
     def run(self, host, name, command, files, **environment):

@@ -1,6 +1,8 @@
 """Runs real programs through events, and counts their wrong answers."""
 
 import argparse
+import contextlib
+import itertools
 import os
 import pathlib
 import shutil
@@ -12,9 +14,11 @@ import traceback
 
 from datacenter import Datacenter
 from events import EVENTS
+from first_steps import Mistake, deploy_by_the_guide, expect_remedies
 from hosts import create_networks
 from node import check, has_enrollment, run
 from programs import glibc, nginx, patroni, prometheus, spring, traefik
+from recipes import has_recipes
 from report import Report
 from sampler import Sampler
 from trial import Trial
@@ -27,6 +31,7 @@ PROGRAMS = {
     "patroni": patroni,
     "glibc": glibc,
 }
+PARTS = ["events", "recipes", "mistakes"]
 
 
 def parse_options():
@@ -34,12 +39,16 @@ def parse_options():
     parser.add_argument("--bin", required=True, type=os.path.abspath)
     parser.add_argument("--programs", nargs="+", choices=PROGRAMS)
     parser.add_argument("--events", nargs="+", choices=EVENTS)
+    parser.add_argument("--parts", nargs="+", choices=PARTS)
     parser.add_argument(
         "--keep-logs",
         action="store_true",
         help="keep the logs even if nothing fails",
     )
     options = parser.parse_args()
+    if not options.parts:
+        runs_all = not options.events and has_recipes(options.bin)
+        options.parts = PARTS if runs_all else ["events"]
     options.programs = [
         name for name in PROGRAMS if name in (options.programs or PROGRAMS)
     ]
@@ -66,33 +75,103 @@ def plan_clusters(binary, events):
     return [(binary, others), upgraded] if others else [upgraded]
 
 
-def run_clusters(options, home, report):
-    def log(text):
-        with open(home / "timeline.log", "a") as file:
+class Runner:
+    def __init__(self, options, home, report):
+        self.binary, self.home, self.report = options.bin, home, report
+        # The registries are out of reach once the namespaces exist.
+        self.paths = {
+            name: PROGRAMS[name].install(home) for name in options.programs
+        }
+        self.networks = create_networks(home)
+        self.numbers = itertools.count(1)
+
+    def log(self, text):
+        with open(self.home / "timeline.log", "a") as file:
             file.write(f"{time.strftime('%T')} {text}\n")
 
+    @contextlib.contextmanager
+    def cluster(self, binary, purpose):
+        lines = run(binary, "version").out.strip().splitlines()
+        print(
+            f"== a cluster of {lines[0]} ({lines[-1]}): {purpose}", flush=True
+        )
+        home = self.home / f"cluster{next(self.numbers)}"
+        with Datacenter(self.networks, home) as datacenter:
+            datacenter.start(binary)
+            yield datacenter
+
+    def start_programs(self, datacenter, tokens):
+        probes = [
+            probe
+            for name, token in tokens.items()
+            for probe in PROGRAMS[name].start(
+                datacenter, token, *self.paths[name]
+            )
+        ]
+        return Sampler(probes, self.networks["front"], self.log)
+
+    @contextlib.contextmanager
+    def trial(self, datacenter):
+        tokens = {
+            name: datacenter.recipe_token(name, PROGRAMS[name].RULES)
+            for name in self.paths
+        }
+        sampler = self.start_programs(datacenter, tokens)
+        if datacenter.databases:
+            patroni.until_replicated(datacenter)
+        with sampler:
+            yield Trial(datacenter, sampler, self.report, self.binary)
+
+    def run_events(self, binary, events):
+        with (
+            self.cluster(binary, " ".join(events)) as datacenter,
+            self.trial(datacenter) as trial,
+        ):
+            if trial.start():
+                for event in events:
+                    trial.run(event)
+
+    def run_recipes(self):
+        with self.cluster(self.binary, "recipes") as datacenter:
+            datacenter.uses_recommended_settings = True
+            with self.trial(datacenter) as trial:
+                if trial.start():
+                    deploy_by_the_guide(datacenter, trial.sampler, self.report)
+
+    def run_mistakes(self):
+        """Each cluster has one mistake of every program. Only one of them has
+        no token, because doctor could not tell two apart."""
+        by_program = []
+        for name in sorted(
+            self.paths, key=lambda name: len(PROGRAMS[name].RULES)
+        ):
+            if rules := list(PROGRAMS[name].RULES):
+                rules.insert(len(by_program), None)
+                by_program.append(
+                    [(name, PROGRAMS[name], rule) for rule in rules]
+                )
+        for cases in itertools.zip_longest(*by_program):
+            with self.cluster(self.binary, "mistakes") as datacenter:
+                mistakes = [
+                    Mistake(datacenter, *case) for case in cases if case
+                ]
+                tokens = {mistake.name: mistake.token for mistake in mistakes}
+                with self.start_programs(datacenter, tokens):
+                    expect_remedies(datacenter, mistakes, self.report)
+
+
+def run_clusters(options, home, report):
     clusters = plan_clusters(options.bin, options.events)
     for binary, _ in clusters:
         check(has_enrollment(binary), f"{binary} cannot run `cluster init`")
-    # The registries are out of reach once the namespaces exist.
-    paths = {name: PROGRAMS[name].install(home) for name in options.programs}
-    networks = create_networks(home)
-    for number, (binary, events) in enumerate(clusters, 1):
-        lines = run(binary, "version").out.strip().splitlines()
-        version = f"{lines[0]} ({lines[-1]})"
-        print(f"== a cluster of {version}: {' '.join(events)}", flush=True)
-        with Datacenter(networks, home / f"cluster{number}") as datacenter:
-            datacenter.start(binary)
-            probes = [
-                probe
-                for name in options.programs
-                for probe in PROGRAMS[name].start(datacenter, *paths[name])
-            ]
-            with Sampler(probes, networks["front"], log) as sampler:
-                trial = Trial(datacenter, sampler, report, options.bin)
-                if trial.start():
-                    for event in events:
-                        trial.run(event)
+    runner = Runner(options, home, report)
+    if "events" in options.parts:
+        for binary, events in clusters:
+            runner.run_events(binary, events)
+    if "recipes" in options.parts:
+        runner.run_recipes()
+    if "mistakes" in options.parts:
+        runner.run_mistakes()
 
 
 def main():
@@ -109,7 +188,8 @@ def main():
         cause = " ".join(str(error).split())[-300:] or type(error).__name__
         report.add_verdict("FAILED", f"the run ended early: {cause}")
     print(f"== finished after {time.monotonic() - start:.0f} s")
-    report.print_table(options.events)
+    if "events" in options.parts:
+        report.print_table(options.events)
     report.print_totals()
     if report.verdicts["FAILED"]:
         sys.exit(1)

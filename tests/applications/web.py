@@ -24,7 +24,7 @@ class Web:
         self.datacenter = datacenter
         self.headers = {
             "X-Consul-Token": datacenter.create_token(
-                "web", 'service "web" { policy = "write" }'
+                "web", ['service "web" { policy = "write" }']
             )
         }
         self.processes = {}  # by address

@@ -1,2 +1,3 @@
 """One module for each program. `install(home)` returns a list of paths, and
-`start(datacenter, *paths)` starts the program and returns its probes."""
+`start(datacenter, token, *paths)` starts the program and returns its probes.
+It needs each of its `RULES`."""

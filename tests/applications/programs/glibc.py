@@ -4,13 +4,14 @@ from probes import Probe, compare_instances, get, resolve
 from web import PORT
 
 NAME = "web.service.consul"
+RULES = []
 
 
 def install(_home):
     return []
 
 
-def start(datacenter):
+def start(datacenter, _token):
     return [
         Probe(
             "glibc",

@@ -6,7 +6,7 @@ from datacenter import DISCOVERY_RULES
 from probes import Probe, compare_instances, compare_version, get
 
 URL = "http://127.0.0.1:8083"
-RULES = DISCOVERY_RULES + 'key_prefix "config/" { policy = "read" }'
+RULES = [*DISCOVERY_RULES, 'key_prefix "nginx/" { policy = "read" }']
 TEMPLATE = """
 daemon off;
 pid nginx.pid;
@@ -17,17 +17,11 @@ http {
   {{- range split " " "client_body proxy fastcgi uwsgi scgi" }}
   {{ . }}_temp_path {{ . }};
   {{- end }}
-  upstream web {
-  {{- range service "web" }}
-    server {{ .Address }}:{{ .Port }};
-  {{- else }}
-    server 127.0.0.1:65535 down;
-  {{- end }}
-  }
+  %s
   server {
     listen 127.0.0.1:8083;
     location / { proxy_pass http://web; }
-    location /version { return 200 "{{ key "config/shop/version" }}"; }
+    location /version { return 200 "{{ key "nginx/version" }}"; }
     location /upstreams {
       return 200 "{{ range service "web" }}{{ .Address }} {{ end }}";
     }
@@ -54,13 +48,16 @@ def upstreams():
     return get(f"{URL}/upstreams").split()
 
 
-def start(datacenter, nginx, consul_template):
+def start(datacenter, token, nginx, consul_template):
     datacenter.run(
         datacenter.front,
         "nginx",
         [consul_template, "-config=config.hcl"],
-        {"nginx.ctmpl": TEMPLATE, "config.hcl": CONFIG % nginx},
-        CONSUL_HTTP_TOKEN=datacenter.create_token("nginx", RULES),
+        {
+            "nginx.ctmpl": TEMPLATE % datacenter.settings("web.tpl", token),
+            "config.hcl": datacenter.settings("config.hcl", token)
+            + CONFIG % nginx,
+        },
     )
     return [
         Probe(

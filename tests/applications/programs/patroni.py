@@ -13,31 +13,25 @@ from probes import REQUEST_ERRORS, REQUEST_SECONDS, Probe, Symptom, get, resolve
 from proxies import from_pypi
 
 PRIMARY = "primary.db.service.consul"
-RULES = """
-service "db" { policy = "write" }
-key_prefix "service/db/" { policy = "write" }
-session_prefix "" { policy = "write" }
-"""
+RULES = [
+    'service "db" { policy = "write" }',
+    'key_prefix "service/db/" { policy = "write" }',
+    'session_prefix "" { policy = "write" }',
+]
 
 
 def install(home):
     return [hashicorp.install("postgres", home) / "bin", from_pypi("patroni")]
 
 
-def config(host, token, binaries, home):
+def config(host, binaries, home):
     def addresses(port):
         return dict.fromkeys(
             ["listen", "connect_address"], f"{host.address}:{port}"
         )
 
     return {
-        "scope": "db",
         "name": host.name,
-        "consul": {
-            "host": "127.0.0.1:8500",
-            "token": token,
-            "register_service": True,
-        },
         "restapi": addresses(8008),
         "bootstrap": {"dcs": {}},
         "postgresql": {
@@ -105,18 +99,19 @@ def write(psql):
         raise ConnectionError(" ".join(output.err.split()))
 
 
-def start(datacenter, binaries, packages):
-    token = datacenter.create_token("patroni", RULES)
+def start(datacenter, token, binaries, packages):
     for host in datacenter.app_hosts:
-        settings = config(host, token, binaries, datacenter.home)
+        settings = datacenter.settings("patroni.yml", token) + "".join(
+            f"{key}: {json.dumps(value)}\n"
+            for key, value in config(host, binaries, datacenter.home).items()
+        )
         datacenter.databases[host.address] = datacenter.run(
             host,
             f"patroni-{host.name}",
             [sys.executable, "-m", "patroni", "patroni.yml"],
-            {"patroni.yml": json.dumps(settings)},
+            {"patroni.yml": settings},
             PYTHONPATH=packages,
         )
-    until_replicated(datacenter)
     return [
         Probe(
             "patroni",

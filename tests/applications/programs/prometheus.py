@@ -7,7 +7,7 @@ from datacenter import DISCOVERY_RULES
 from probes import Probe, compare_instances, get
 
 # Prometheus asks the agent for its datacenter.
-RULES = DISCOVERY_RULES + 'agent "front" { policy = "read" }'
+RULES = [*DISCOVERY_RULES, 'agent "front" { policy = "read" }']
 
 
 def install(home):
@@ -24,14 +24,12 @@ def targets():
     ]
 
 
-def start(datacenter, prometheus):
-    token = datacenter.create_token("prometheus", RULES)
-    job = {"job_name": "services", "consul_sd_configs": [{"token": token}]}
+def start(datacenter, token, prometheus):
     datacenter.run(
         datacenter.front,
         "prometheus",
         [prometheus],
-        {"prometheus.yml": json.dumps({"scrape_configs": [job]})},
+        {"prometheus.yml": datacenter.settings("prometheus.yml", token)},
     )
     return [
         Probe(

@@ -18,20 +18,11 @@ from probes import (
 
 SOURCES = pathlib.Path(__file__).parent.parent / "spring"
 URL = "http://127.0.0.1:8080"
-RULES = (
-    DISCOVERY_RULES
-    + """
-service "shop" { policy = "write" }
-key_prefix "config/" { policy = "read" }
-"""
-)
-PROPERTIES = """
-spring.application.name=shop
-spring.config.import=consul:
-spring.cloud.consul.config.acl-token={token}
-spring.cloud.consul.discovery.acl-token={token}
-spring.cloud.consul.discovery.hostname={address}
-"""
+RULES = [
+    *DISCOVERY_RULES,
+    'service "shop" { policy = "write" }',
+    'key_prefix "config/" { policy = "read" }',
+]
 SMALL_JVM = [
     "-XX:TieredStopAtLevel=1",
     "-XX:+UseSerialGC",
@@ -88,11 +79,9 @@ def own_registration():
     return set() if resolve("shop.service.consul") else {Symptom.MISSING}
 
 
-def start(datacenter, build):
+def start(datacenter, token, build):
     front, web = datacenter.front, datacenter.web
-    properties = PROPERTIES.format(
-        token=datacenter.create_token("shop", RULES), address=front.address
-    )
+    properties = datacenter.settings("application.properties", token)
     datacenter.run(
         front,
         "spring",

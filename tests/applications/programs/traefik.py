@@ -8,6 +8,14 @@ from datacenter import DISCOVERY_RULES
 from probes import Probe, compare_instances, get
 
 PROXY, API = "127.0.0.1:8081", "127.0.0.1:8082"
+RULES = DISCOVERY_RULES
+CONFIG = f"""
+global: {{checkNewVersion: false, sendAnonymousUsage: false}}
+api: {{insecure: true}}
+entryPoints:
+  web: {{address: "{PROXY}"}}
+  traefik: {{address: "{API}"}}
+"""
 
 
 def install(home):
@@ -23,21 +31,12 @@ def upstreams():
     ]
 
 
-def start(datacenter, traefik):
-    token = datacenter.create_token("traefik", DISCOVERY_RULES)
+def start(datacenter, token, traefik):
     datacenter.run(
         datacenter.front,
         "traefik",
-        [
-            traefik,
-            "--global.checkNewVersion=false",
-            "--global.sendAnonymousUsage=false",
-            "--api.insecure",
-            f"--entryPoints.web.address={PROXY}",
-            f"--entryPoints.traefik.address={API}",
-            f"--providers.consulCatalog.endpoint.token={token}",
-        ],
-        {},
+        [traefik, "--configFile=traefik.yml"],
+        {"traefik.yml": datacenter.settings("traefik.yml", token) + CONFIG},
     )
     return [
         Probe(
