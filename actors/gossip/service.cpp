@@ -29,6 +29,14 @@
 namespace praetor::actors {
 namespace {
 
+bool joins_other_hosts(const agent_config& config, const std::string& host) {
+  auto is_other = [&](const std::string& entry) {
+    return entry != host && !entry.starts_with(host + ":");
+  };
+  return std::ranges::any_of(config.join.retry_join, is_other) ||
+         std::ranges::any_of(config.join.start_join, is_other);
+}
+
 gossip::settings make_settings(gossip::settings chosen,
                                const gossip_settings& wished,
                                span reconnect_timeout) {
@@ -284,6 +292,7 @@ status gossip_service::open(io::loop& on, const agent_config& config,
     upgrades_[i] = gossip::feature_watch(
         find_since(config, gossip::features[i], has_history));
   auto self = make_identity(config, id);
+  chosen.has_join_addresses = joins_other_hosts(config, self.at.host);
   self.tags[health::reports_tag] = "1";
   if (config.server)
     gossip::add_feature_tags(self.tags, upgrades_);

@@ -309,7 +309,8 @@ private:
   ticket next_ticket_ = 1;
   std::map<ticket, open_exchange> open_;
   std::set<std::string> turned_away_; // rejected hosts that were logged
-  bool has_join_addresses_ = false;   // other than its own
+  /// The node ID of each member that was passed to `rejoin`, by name.
+  std::map<std::string, std::string> remembered_ids_;
   farewell farewell_ = farewell::none;
   instant farewell_until_{};
 

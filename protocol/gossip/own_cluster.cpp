@@ -60,15 +60,18 @@ struct own_cluster::server {
 };
 
 own_cluster::own_cluster(std::string_view saved) {
-  const auto end = saved.find('\n');
-  if (end == std::string_view::npos)
-    return;
-  current_ = split_hashes(saved.substr(0, end));
-  former_ = split_hashes(saved.substr(end + 1));
+  for (auto* hashes : {&current_, &former_, &foreign_}) {
+    const auto end = saved.find('\n');
+    if (end == std::string_view::npos)
+      return;
+    *hashes = split_hashes(saved.substr(0, end));
+    saved.remove_prefix(end + 1);
+  }
 }
 
 std::string own_cluster::encode() const {
-  return join_hashes(current_) + '\n' + join_hashes(former_);
+  return join_hashes(current_) + '\n' + join_hashes(former_) + '\n' +
+         join_hashes(foreign_) + '\n';
 }
 
 // Removes and returns the servers that overlap `known`, also indirectly.
@@ -97,14 +100,15 @@ own_cluster::take_own(std::vector<server>& present, bool have_left,
     current_ = std::exchange(former_, {});
   if (auto own = take_cluster(present, current_); !own.empty())
     return own;
-  const auto since = missing_since_.value_or(now);
+  // A leave after a failure may be the work of the other cluster's autopilot.
+  const auto since =
+      missing_since_.value_or(have_left ? now - failure_wait : now);
   missing_since_ = since;
   if (!current_.empty() && now - first_server_at_.value_or(now) < join_wait)
     return {};
   const auto replacement =
       std::ranges::find_if(present, [&](const server& other) {
-        return !other.overlaps(foreign_) || have_left ||
-               now - since >= failure_wait;
+        return !other.overlaps(foreign_) || now - since >= failure_wait;
       });
   if (replacement == present.end())
     return {};

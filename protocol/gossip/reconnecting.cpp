@@ -80,6 +80,18 @@ occupant occupant_of(const alive* expected, const push_pull& caller,
              : occupant::stranger;
 }
 
+// Hosts that restart together may get each other's addresses.
+bool has_known_occupant(const push_pull& callee, const endpoint& address,
+                        const std::map<std::string, std::string>& ids) {
+  return std::ranges::any_of(callee.members, [&](const auto& listed) {
+    const auto known = ids.find(listed.what.name);
+    return listed.state == claim::alive && listed.what.at == address &&
+           known != ids.end() &&
+           (known->second.empty() ||
+            known->second == tag_of(listed.what.tags, "id"));
+  });
+}
+
 } // namespace
 
 // -- the receiver -------------------------------------------------------------
@@ -109,7 +121,8 @@ void core::reject_packet(const std::vector<message>& messages,
         std::holds_alternative<recipient>(messages.front())) {
       // A rebuilt host stays in use until an exchange of states decides.
       const bool may_be_rebuilt = request->target == name_ &&
-                                  members_.size() == 1 && !has_join_addresses_;
+                                  members_.size() == 1 &&
+                                  !settings_.has_join_addresses;
       out_.packets.push_back(
           {from,
            new_packet() + (may_be_rebuilt
@@ -129,7 +142,7 @@ bool core::is_for_us(const push_pull& theirs, const push_pull& ours) const {
     return true;
   const auto found = occupant_of(expected, theirs, ours);
   // A host with join addresses may be waiting for the servers of another pool.
-  return found == occupant::rebuilt_host ? !has_join_addresses_
+  return found == occupant::rebuilt_host ? !settings_.has_join_addresses
                                          : found != occupant::stranger;
 }
 
@@ -147,6 +160,7 @@ result<ticket> core::rejoin(const alive& expected, instant now) {
   enter(now);
   if (auto ok = check_can_join(); !ok)
     return ok.failure();
+  remembered_ids_[expected.name] = tag_of(expected.tags, "id");
   const auto which =
       identify(open_exchange::purpose::rejoin, expected.at, expected);
   promise();
@@ -159,7 +173,10 @@ void core::on_identified(ticket which, open_exchange request,
   const bool is_rejoin = request.why == rejoin;
   if (theirs && farewell_ == farewell::none) {
     auto ours = own_state(is_rejoin);
-    const auto found = occupant_of(&request.expected, ours, *theirs);
+    const auto found =
+        is_rejoin && has_known_occupant(*theirs, request.whom, remembered_ids_)
+            ? occupant::same_pool
+            : occupant_of(&request.expected, ours, *theirs);
     // The other rejoins may yet find a server of our own.
     if (is_rejoin && found == occupant::rebuilt_servers &&
         !request.deferred_answer) {

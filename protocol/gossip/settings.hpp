@@ -113,6 +113,8 @@ struct settings {
   /// The name and payload of an event that we fire (Serf's limit).
   std::size_t event_bytes_max = 512;
   admission admit;
+  /// The agent will join other hosts, even if it has not found them yet.
+  bool has_join_addresses = false;
 
   friend bool operator==(const settings&, const settings&) = default;
 };

@@ -80,7 +80,7 @@ result<ticket> core::join(const endpoint& whom, instant now) {
   enter(now);
   if (auto ok = check_can_join(); !ok)
     return ok.failure();
-  has_join_addresses_ |= whom != self().at;
+  settings_.has_join_addresses |= whom != self().at;
   auto which = open(open_exchange::purpose::join, whom,
                     encode_stream(own_state(true)), settings_.stream_timeout);
   promise();

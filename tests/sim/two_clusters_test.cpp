@@ -59,6 +59,8 @@ TEST_CASE("client agents stay with their cluster in a merged pool") {
     all.run_for(30s);
     CHECK(servers_used(all, 2, "replaced") == "1");
     REQUIRE(all.start(0));
+    // Simulated nodes do not save their members.
+    all.member_at(0)->ask(http::agent::join{host_of(all.chosen().subnet, 2)});
     all.run_for(30s);
     CHECK(servers_used(all, 2, "returned") == "0");
   }

@@ -24,7 +24,9 @@ std::vector<message> one_of_each() {
           suspect{6, "e", "f", true},
           dead{7, "g", "h"},
           leave_intent{8, "i", "j", true},
-          user_event{9, "deploy", std::string("\0\xFF", 2)}};
+          user_event{9, "deploy", std::string("\0\xFF", 2)},
+          recipient{11, 12},
+          wrong_recipient{13}};
 }
 
 TEST_SUITE("gossip codec") {

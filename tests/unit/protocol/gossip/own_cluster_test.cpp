@@ -35,6 +35,8 @@ TEST_CASE_FIXTURE(client_agent, "another cluster is only a last resort") {
   servers["x"].tags = pack_tags({{"id", "x"}}); // it has restarted
   set(own, failed);
   CHECK(excluded() == names{"x"});
+  set(own, left); // by its autopilot
+  CHECK(excluded() == names{"x"});
   now += own_cluster::failure_wait;
   CHECK(excluded().empty());
   servers["a"].status = alive;
@@ -50,6 +52,17 @@ TEST_CASE_FIXTURE(client_agent, "a restarted agent remembers its cluster") {
   CHECK(excluded() == names{"x"});
   set(own);
   now += own_cluster::failure_wait;
+  CHECK(excluded() == names{"x"});
+}
+
+TEST_CASE_FIXTURE(client_agent, "a restarted agent remembers the other one") {
+  set({"x"});
+  CHECK(excluded() == names{"x"});
+  choice = own_cluster(choice.encode());
+  servers.clear();
+  set({"x"});
+  CHECK(excluded() == names{"x"});
+  now += own_cluster::failure_wait / 2;
   CHECK(excluded() == names{"x"});
 }
 

@@ -13,8 +13,8 @@ struct two_pools : tests::gossip_world {
   static constexpr std::size_t other_server = 4;
   std::map<std::string, member> remembered;
 
-  explicit two_pools(std::uint64_t run = 0)
-      : gossip_world(lan_settings(), tests::seed() + 9400 + run) {
+  explicit two_pools(std::uint64_t run = 0, settings chosen = lan_settings())
+      : gossip_world(std::move(chosen), tests::seed() + 9400 + run) {
     for (const char* role : {"consul", "consul", "node", "node", "consul"})
       add({{"role", role}, {"id", std::to_string(size())}});
     for (std::size_t i = 1; i <= client; ++i)
@@ -81,6 +81,29 @@ TEST_CASE_FIXTURE(two_pools, "clients find servers that were all rebuilt") {
   }
   CHECK(run_until([&] { return core(first).find(name(client)) != nullptr; },
                   limit));
+}
+
+TEST_CASE_FIXTURE(two_pools, "hosts rejoin at each other's addresses") {
+  const auto first = core(0).self();
+  const auto second = core(1).self();
+  const auto third = core(2).self();
+  for (std::size_t i = 0; i <= client; ++i)
+    crash(i);
+  add_as({second.name, first.at, merge_tags(second.tags, {}), 100});
+  const auto moved =
+      add_as({third.name, second.at, merge_tags(third.tags, {}), 100});
+  rejoin(moved, first);
+  rejoin(moved, second);
+  CHECK(run_until([&] { return core(moved).present() == 2; }, 1s));
+}
+
+TEST_CASE("a rebuilt host that has yet to find its servers is not pulled in") {
+  auto chosen = lan_settings();
+  chosen.has_join_addresses = true;
+  two_pools pools(0, chosen);
+  const auto rebuilt = pools.replace(2);
+  pools.run(10min);
+  CHECK(pools.core(rebuilt).members().size() == 1);
 }
 
 TEST_CASE_FIXTURE(two_pools, "an explicit join merges two pools") {
