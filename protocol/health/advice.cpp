@@ -19,8 +19,10 @@ constexpr std::array<std::pair<std::string_view, const char*>, 3>
                  "cluster join' with a new token."},
         {"health-report", "Allow TCP to the servers' gossip port."},
         {"gossip-key",
-         "If that host was revoked, stop its agent. An enrolled host gets the "
-         "current keys as soon as it reaches a server's RPC port."},
+         "If that host was revoked, or has created a second cluster with "
+         "'cluster init', stop its agent. If all servers were rebuilt, restore "
+         "a backup. An enrolled host gets the current keys as soon as it "
+         "reaches a server's RPC port."},
     }};
 
 // It avoids `praetor reload`, which needs a server to resolve its token.

@@ -156,6 +156,8 @@ status identity_refresh::accept(const refresh_attempt& attempt,
   own = std::move(trust);
   identity_.is_founding = false;
   identity_.first_tokens.clear();
+  // A release without ephemeral hosts has not saved this.
+  identity_.host.forget_after = response->host.forget_after;
   if (!is_outdated && !response->servers.empty()) {
     identity_.servers = response->servers;
     identity_.gossip_addresses = response->gossip_addresses;

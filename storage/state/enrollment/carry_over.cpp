@@ -49,15 +49,30 @@ void merge_backup_host(enrollment_table& table, model::host_record host) {
   table.put(host);
 }
 
+// New servers store their generated tokens again, as valid ones. A client agent
+// that has used one in spite of its revocation must not get the backup's keys.
+void merge_backup_tokens(enrollment_table& table,
+                         const enrollment_table& backup) {
+  for (const auto& token : backup.tokens.values(""))
+    if (!table.tokens.get(token->id) || token->is_revoked)
+      table.put(*token);
+  for (const auto* hosts : {&table.hosts, &table.forgotten})
+    for (const auto& enrolled : hosts->values(""))
+      if (const auto token = backup.tokens.get(enrolled->join_token_id);
+          token && token->is_revoked &&
+          enrolled->role == model::host_role::client) {
+        auto host = *enrolled;
+        host.revoked_at = std::max(host.enrolled_at, wall_ns{1});
+        host.is_replaced = true;
+        table.put(host);
+      }
+}
+
 void merge_backup(enrollment_table& table, const enrollment_table& backup) {
   if (backup.trust->cluster_id != table.trust->cluster_id) {
     table.trust = std::make_shared<const model::cluster_trust>(
         merge_trust(*backup.trust, *table.trust));
-    // New servers store their generated client token again, as a valid one.
-    for (const auto& token : backup.tokens.values(""))
-      if (!table.tokens.get(token->id) ||
-          (token->is_revoked && token->role == model::host_role::client))
-        table.put(*token);
+    merge_backup_tokens(table, backup);
   }
   for (const auto& host : backup.revoked.values(""))
     if (!table.revoked.get(host->id))

@@ -25,8 +25,10 @@ void revoke_lost_servers(state& backup, const state& running) {
   }
   for (const auto& saved : table.tokens.values("")) {
     auto token = *saved;
-    token.is_revoked |= token.role == model::host_role::server;
-    table.put(token); // the running cluster's record takes precedence
+    // The new servers may have been built with the same generated token.
+    token.is_revoked |= token.role == model::host_role::server &&
+                        !find_join_token(running, token.id);
+    table.put(token);
   }
   backup.enrollment =
       std::make_shared<const enrollment_table>(std::move(table));

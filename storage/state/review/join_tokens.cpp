@@ -30,8 +30,17 @@ void review_join_tokens(const state& current, const review_context& context,
     // A token for a day or less is usually meant to expire.
     const bool is_for_group =
         lifetime > hours(25) || token->forget_after != span{};
+    // Revoking the old token would lock out ephemeral hosts that are cut off,
+    // so creating its successor has to end the finding.
+    auto is_successor = [&](const auto& next) {
+      return next->role == token->role &&
+             next->forget_after == token->forget_after &&
+             span(token->expires_at - next->created_at) < notice &&
+             span(next->expires_at - token->expires_at) > notice;
+    };
     if (token->uses > 0 && span(token->expires_at - context.now) < notice &&
-        (is_for_group || token->expires_at == last_expiry[token->role]))
+        (is_for_group || token->expires_at == last_expiry[token->role]) &&
+        std::ranges::none_of(tokens, is_successor))
       expiring[is_for_group ? health::severity::warning
                             : health::severity::note]
           .insert(token->id + " (at " +
@@ -44,7 +53,7 @@ void review_join_tokens(const state& current, const review_context& context,
          .what = "Join tokens that are in use and expire soon",
          .advice =
              "If more hosts will join, give them a token from 'praetor cluster "
-             "token create'. Then run: praetor cluster token revoke ID"},
+             "token create'. Otherwise, run: praetor cluster token revoke ID"},
         texts, out);
 }
 

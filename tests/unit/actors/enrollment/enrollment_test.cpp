@@ -12,6 +12,7 @@
 #include "protocol/model/enrollment/rotation.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/host_tokens.hpp"
+#include "storage/state/enrollment/revoked_nodes.hpp"
 #include "storage/state/enrollment/snapshot.hpp"
 #include "storage/state/review/review.hpp"
 #include "tests/support/actor_world.hpp"
@@ -263,7 +264,18 @@ TEST_CASE_FIXTURE(ephemeral_group,
   };
   CHECK(warnings_on_day(75) == 0);
   CHECK(warnings_on_day(77) == 1);
-  REQUIRE(apply(model::join_token_revoke{token.id}).empty());
+  SUBCASE("until it is revoked") {
+    REQUIRE(apply(model::join_token_revoke{token.id}).empty());
+  }
+  SUBCASE("until it has a successor") {
+    token.id = "another group";
+    token.expires_at += 90 * day;
+    REQUIRE(apply(model::join_token_create{token}).empty());
+    CHECK(warnings_on_day(77) == 1);
+    token.id = "successor";
+    token.created_at += 77 * day;
+    REQUIRE(apply(model::join_token_create{token}).empty());
+  }
   CHECK(warnings_on_day(77) == 0);
 }
 
@@ -315,6 +327,30 @@ TEST_CASE_FIXTURE(enrolled_cluster,
   CHECK(!has_tokens(lost.founder));
   CHECK(is_server_for(own_pin, server()));
   CHECK(is_server_for(lost.trust.authorities[0].pin, server()));
+}
+
+TEST_CASE("a generated token stays as it was when new servers restore") {
+  for (const bool is_revoked : {false, true}) {
+    enrolled_cluster lost;
+    enrolled_cluster successor;
+    for (auto* cluster : {&lost, &successor}) {
+      auto for_servers = cluster->token;
+      for_servers.id = "servers";
+      for_servers.role = host_role::server;
+      REQUIRE(cluster->apply(model::join_token_create{for_servers}).empty());
+    }
+    const auto web = enrolled_cluster::host("web");
+    REQUIRE(successor.enroll(web).empty());
+    if (is_revoked)
+      for (const auto& id : {lost.token.id, std::string("servers")})
+        REQUIRE(lost.apply(model::join_token_revoke{id}).empty());
+    storage::revoke_lost_servers(lost.state, successor.state);
+    successor.restore(lost.state);
+    CHECK(storage::find_join_token(successor.state, "servers")->is_revoked ==
+          is_revoked);
+    CHECK(successor.has_tokens(web) != is_revoked);
+    CHECK(successor.has_tokens(successor.founder));
+  }
 }
 
 TEST_CASE_FIXTURE(enrolled_cluster, "a pin verifies servers across rotations") {

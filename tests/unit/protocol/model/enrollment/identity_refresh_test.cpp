@@ -49,6 +49,12 @@ struct connected_client {
   }
 };
 
+TEST_CASE_FIXTURE(connected_client, "an upgraded host learns its lifetime") {
+  cluster.host.forget_after = 10min;
+  REQUIRE(respond());
+  CHECK(core.identity().host.forget_after == 10min);
+}
+
 TEST_CASE_FIXTURE(connected_client,
                   "a wrong clock neither delays renewals nor floods a server") {
   for (const span skew : {span(), -start}) {
