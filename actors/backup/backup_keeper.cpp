@@ -19,7 +19,8 @@ constexpr job_kind backup_job{
     .name = "backups",
     .problem = "The latest backup failed",
     .advice =
-        "Check the backup directory or bucket (the setting snapshot.path).",
+        "Check the backup directory or bucket (the setting snapshot.path), "
+        "and the key file if the error names that.",
     .level = health::severity::error,
     .grace = {},
     .is_leader_only = true};
@@ -27,7 +28,8 @@ constexpr job_kind backup_access_job{
     .name = "backup-access",
     .problem = "Backups would fail after a change of leader",
     .advice = "Give every server the cluster's key file, and write access to "
-              "its directory or bucket.",
+              "its directory or bucket. If that key is lost, set a new one on "
+              "every server.",
     .grace = {}};
 constexpr job_kind backup_settings_job{
     .name = "backup-settings",
@@ -42,7 +44,7 @@ constexpr job_kind backup_policy_job{
     .must_recur = true};
 constexpr job_kind backup_fallback_job{
     .name = "backup-fallback",
-    .problem = "Backups go to the leader's own disk",
+    .problem = "Backups go to the leader's own snapshot.path",
     .advice = "Give this server write access to the cluster's snapshot.path.",
     .grace = {},
     .is_leader_only = true};

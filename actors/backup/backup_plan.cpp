@@ -101,19 +101,33 @@ select_backup_keys(const backup_target& target,
 
 void select_backup_path(const backup_settings& own, const std::string& shared,
                         backup_plan& plan) {
-  const bool has_directory = !is_s3_url(own.path);
   if (is_s3_url(shared)) {
     if (auto bucket = http::cloud::parse_s3_url(shared); !bucket) {
       plan.keys = named("the cluster's snapshot.path", bucket.failure());
       return;
     }
-  } else if (has_directory &&
-             (own.has_path || shared == shared_backup_path(own.path))) {
-    return; // one file system may have another mount point on each server
+  } else if (own.has_path || shared == shared_backup_path(own.path)) {
+    // One file system may have another mount point on each server, and a
+    // directory must not end the uploads to a bucket.
+    return;
   }
   plan.target.path = shared;
-  if (has_directory)
+  if (!is_s3_url(own.path) || !is_s3_url(shared))
     plan.fallback = own.path;
+}
+
+// Expiry cannot be undone, so in a conflict the setting that keeps more counts.
+std::size_t backups_to_retain(const backup_settings& own,
+                              const model::backup_choices& cluster,
+                              const std::string& path) {
+  constexpr int unlimited = 0;
+  const bool is_moved =
+      own.has_path && path != own.path && path != shared_backup_path(own.path);
+  auto count =
+      cluster.retain.value_or(is_moved ? backup_settings().retain : own.retain);
+  if (own.has_retain && count != unlimited)
+    count = own.retain == unlimited ? unlimited : std::max(count, own.retain);
+  return static_cast<std::size_t>(count);
 }
 
 } // namespace
@@ -135,13 +149,13 @@ backup_plan plan_backups(const std::string& server_id,
     decide_backup_policy(policy, with_inherited_choices(choices, own), servers);
   }
   backup_plan plan;
-  plan.target = {own.path, cluster.interval.value_or(own.interval),
-                 static_cast<std::size_t>(cluster.retain.value_or(own.retain)),
+  plan.target = {own.path, cluster.interval.value_or(own.interval), 0,
                  cluster.key.value_or(choices.key.value_or("")),
                  backup_key_file(own, cluster)};
   plan.keys = select_backup_keys(plan.target, read_keys);
   if (cluster.path)
     select_backup_path(own, *cluster.path, plan);
+  plan.target.retain = backups_to_retain(own, cluster, plan.target.path);
   if (!context.is_shared || !context.servers.contains(server_id))
     return plan;
   plan.conflict = describe_backup_conflict(choices, cluster);

@@ -21,7 +21,7 @@ struct backup_context {
 
 struct backup_plan {
   backup_target target;
-  /// This server's own directory, in case it cannot use the cluster's location.
+  /// This server's own location, in case it cannot use the cluster's.
   std::string fallback;
   /// The first is the target's key. After a failure, nothing may be saved.
   result<http::backup_keys> keys = http::backup_keys();

@@ -238,7 +238,8 @@ void judge_backups(const cluster_facts& facts, findings& out) {
   auto leader = std::ranges::find_if(facts.agents, &agent_facts::is_leader);
   auto where = leader == facts.agents.end() ? "" : " on " + leader->name;
   constexpr auto advice =
-      "Check the backup directory or bucket on the leader (snapshot.path).";
+      "Check the backup directory or bucket on the leader (snapshot.path), "
+      "and its key file if the error names that.";
   if (!made.are_made)
     out.push_back({severity::warning, "backups",
                    "Scheduled backups are not configured.",

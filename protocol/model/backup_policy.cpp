@@ -69,7 +69,10 @@ void decide_backup_policy(backup_policy& policy, const backup_choices& leader,
   });
   auto& cluster = policy.cluster;
   each_plain_choice([&](auto field) {
-    if (!(cluster.*field) ||
+    // A schedule for another location must not expire the cluster's backups.
+    const bool is_for_cluster =
+        !leader.path || !cluster.path || leader.path == cluster.path;
+    if ((!(cluster.*field) && is_for_cluster) ||
         (policy.servers.size() == servers.size() &&
          servers_choosing(policy, field, std::nullopt) == 0 &&
          servers_choosing(policy, field, cluster.*field) == 0))

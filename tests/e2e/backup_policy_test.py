@@ -51,7 +51,7 @@ def other_key(binary, home):
     equal({backup["Key"] for backup in first.backups()}, {key})
     contains(run(binary, "snapshot", "list", shared).ok().out, key)
     shared.rename(home / "unmounted")
-    until_status(first, "the leader's own disk")
+    until_status(first, "the leader's own snapshot.path")
     saved = until(
         "a local backup", lambda: list(second.data_dir.glob("backups/*.snap"))
     )

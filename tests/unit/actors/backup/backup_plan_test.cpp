@@ -88,6 +88,33 @@ TEST_CASE_FIXTURE(three_servers,
   CHECK(settle().target.retain == 30);
 }
 
+TEST_CASE_FIXTURE(three_servers, "an election expires no backup early") {
+  set_path("a", "s3://one");
+  set_path("c", "/local");
+  hosts["c"].settings.has_retain = true;
+  hosts["c"].settings.retain = 3;
+  settle();
+  leader = "c";
+  CHECK(settle().target.path == "s3://one");
+  CHECK(settle().target.retain == 30);
+  leader = "a";
+  CHECK(settle().target.retain == 30);
+  hosts["c"].settings.retain = 0;
+  leader = "c";
+  CHECK(settle().target.retain == 0);
+}
+
+TEST_CASE_FIXTURE(three_servers, "a directory does not displace a bucket") {
+  set_path("a", "/local");
+  set_path("b", "s3://one");
+  hosts["c"].settings.path = "s3://one"; // inherited when it joined
+  settle();
+  leader = "b";
+  CHECK(settle().target.path == "s3://one");
+  CHECK(plan("b").conflict == "snapshot.path is s3://one instead of /local");
+  CHECK(plan("c").fallback == "s3://one");
+}
+
 TEST_CASE_FIXTURE(three_servers, "no leader saves without the cluster's key") {
   set_path("a", "s3://one");
   set_keys("b", {"one"});
