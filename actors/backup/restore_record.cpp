@@ -67,8 +67,9 @@ http::rendered_ptr render_record_restore(const http::key_restore_action& action,
   return http::json_reply(std::move(body), action.pretty);
 }
 
-// Checks the command as a client's write, so that a dry run fails alike.
-status rehearse_record_restore(storage::state state, model::command command,
+// Checks and completes the command as a client's write, so that a dry run fails
+// alike and a role links to the templates of today.
+status rehearse_record_restore(storage::state state, model::command& command,
                                model::feature_set features) {
   auto write = admit(command, {command_origin::api, state, features});
   if (!write)

@@ -87,6 +87,22 @@ def acl_records(binary, home):
     contains(restore("policy", "p").err, "does not reach back")
 
 
+@test("a restored role links to a template that was created again")
+def recreated_template(binary):
+    server = Host(binary, "s1").start()
+    path = "templated-policy/name/ops"
+    put_acl(server, path, Template=READ)
+    links = [{"TemplateName": "ops"}]
+    role = put_acl(server, "role", Name="r", TemplatedPolicies=links)["ID"]
+    token = put_acl(server, "token", Roles=[{"ID": role}])
+    good = index_of(server)
+    for deleted in f"role/{role}", path:
+        server.admin("DELETE", f"/v1/acl/{deleted}").ok()
+    put_acl(server, path, Template=READ)
+    server.as_owner("acl", "role", "restore", "-name=r", f"-at={good}").ok()
+    equal(allows(server, token), True)
+
+
 @test("a config entry is restored unless that breaks another one")
 def config_entries(binary):
     node = Node(binary).start()
