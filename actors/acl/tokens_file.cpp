@@ -49,11 +49,8 @@ modify_index take_reset(const std::string& directory, modify_index expected) {
 }
 
 own_tokens configured_tokens(const acl_settings& acl) {
-  const auto& files = acl.open_discovery && acl.registration_token.empty()
-                          ? acl.agent_token
-                          : acl.registration_token;
-  return {acl.default_token,     acl.agent_token, acl.agent_master_token,
-          acl.replication_token, files,           acl.dns_token};
+  return {acl.default_token,     acl.agent_token,        acl.agent_master_token,
+          acl.replication_token, acl.registration_token, acl.dns_token};
 }
 
 bool persists_tokens(const agent_config& config) {

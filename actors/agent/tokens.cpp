@@ -12,7 +12,10 @@ agent::tokens tokens_of(const agent_context& context) {
   if (!context.tokens)
     return {};
   auto now = context.tokens->now();
-  return {now->user, agent_secret(*now), now->files};
+  const bool files_use_agent_token =
+      now->files.empty() && context.config().acl.open_discovery;
+  return {now->user, agent_secret(*now),
+          files_use_agent_token ? now->agent : now->files};
 }
 
 agent_reply set_token(agent_ptr self, const http::agent::set_token& asked) {

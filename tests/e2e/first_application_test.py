@@ -92,6 +92,27 @@ def open_discovery(binary):
     until("a new file", lambda: "later" in client.get("/v1/catalog/services"))
 
 
+@test("with open discovery, service files follow a new agent token")
+def rotated_agent_token(binary):
+    server = Host(binary, "s1", "-open-discovery").start()
+    client = server.add("web1")
+
+    def use_token_for(node):
+        identity = {"NodeName": node, "Datacenter": "dc1"}
+        token = server.admin(
+            "PUT", "/v1/acl/token", {"NodeIdentities": [identity]}
+        )
+        secret = token.ok().json()["SecretID"]
+        admin = (server.data_dir / "cluster/admin-token").read_text().strip()
+        client.put(f"/v1/agent/token/agent?token={admin}", {"Token": secret})
+
+    use_token_for("another")
+    client.define("web", {"service": {"name": "web"}})
+    until("a denial", lambda: "service=web" in client.as_owner("reload").err)
+    use_token_for("web1")
+    until("the service", lambda: "web" in client.get("/v1/catalog/services"))
+
+
 @test("an older server blocks the templates for programs", extended=True)
 def older_server(binary, home, released):
     primary = server(binary, home, "dc1")
