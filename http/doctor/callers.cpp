@@ -2,10 +2,10 @@
 
 #include "http/client/json.hpp"
 #include "http/json/members.hpp"
-#include "protocol/base/ascii.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/local_definitions.hpp"
 
 #include <algorithm>
 
@@ -19,7 +19,6 @@ using findings = std::vector<health::finding>;
 
 constexpr std::size_t detailed_services_max = 10;
 constexpr std::size_t shown_bytes_max = 100;
-constexpr std::size_t dns_label_bytes_max = 63;
 constexpr std::size_t host_addresses_max = 4;
 
 struct instance {
@@ -156,8 +155,7 @@ void judge_resolver(const std::vector<service>& services,
   std::vector<const service*> expected;
   std::vector<std::string> names;
   for (const auto& sampled : services)
-    if (sampled.is_in_dns && consists_of(sampled.name, "-_") &&
-        sampled.name.size() <= dns_label_bytes_max) {
+    if (sampled.is_in_dns && model::dns_name_warning(sampled.name).empty()) {
       expected.push_back(&sampled);
       names.push_back(sampled.name + ".service." + domain);
     }

@@ -211,6 +211,9 @@ std::pair<std::string, std::string> denied_write(std::string_view text) {
   if (start == std::string_view::npos)
     return {};
   text.remove_prefix(start + before.size());
+  // A session's node is named only to a token that may read it.
+  if (text.starts_with("session:write' on the "))
+    return {"session", ""};
   const auto resource = text.substr(0, text.find(':'));
   if (!text.substr(resource.size()).starts_with(between))
     return {};

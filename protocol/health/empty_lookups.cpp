@@ -139,7 +139,8 @@ std::vector<std::string> missing_rules(const empty_lookup& lookup,
     need_write(resource::service, "service");
     break;
   case lookup_target::session_write:
-    need_write(resource::session, "session");
+    need_write(resource::session,
+               lookup.name.empty() ? "session_prefix" : "session");
     break;
   case lookup_target::key_write:
     need_write(resource::key, "key");
@@ -199,11 +200,14 @@ empty_lookup* empty_lookups::count(key id, instant now) {
   return &lookups_.emplace(id, entry{{}, now, now}).first->second.lookup;
 }
 
-empty_lookups::waiter empty_lookups::wait(key id, instant now) {
+empty_lookups::waiter empty_lookups::wait(key id, lookup_target target,
+                                          instant now) {
   if (auto found = lookups_.find(id); found != lookups_.end()) {
     found->second.last_watched = now;
     return found->second.waiters;
   }
+  if (target != lookup_target::keys)
+    return nullptr;
   // Spring watches its prefixes in turn, for almost a minute each.
   for (auto other = lookups_.lower_bound({id.first, 0});
        other != lookups_.end() && other->first.first == id.first; ++other)

@@ -59,7 +59,7 @@ public:
   /// Counts an empty result. If this returns an object, the caller fills it.
   empty_lookup* count(key id, instant now);
   /// Notes a blocking query. Null unless it concerns a recent empty result.
-  waiter wait(key id, instant now);
+  waiter wait(key id, lookup_target target, instant now);
   void forget(key id) { lookups_.erase(id); }
   bool empty() const { return lookups_.empty(); }
 

@@ -67,7 +67,9 @@ private:
   void add_all(kind type, const std::optional<model::string_map>& meta) {
     if (meta)
       for (const auto& [key, value] : *meta)
-        add(type, key, value);
+        // The agent's own record of a container explains nothing to a reader.
+        if (!key.starts_with("praetor-container"))
+          add(type, key, value);
   }
 
   std::vector<attribute_view> views_;

@@ -143,7 +143,7 @@ void lookup_watch::begin(http_session_state& session,
     return;
   const auto key = lookup_key(session);
   const std::scoped_lock lock(board.mutex);
-  waiter_ = board.lookups.wait(key, session.services->time->now());
+  waiter_ = board.lookups.wait(key, target_, session.services->time->now());
 }
 
 void lookup_watch::end(http_session_state& session,

@@ -1,6 +1,8 @@
 #include "protocol/health/empty_lookups.hpp"
 
+#include "protocol/base/error_hints.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/denial.hpp"
 
 #include <doctest/doctest.h>
 
@@ -55,6 +57,18 @@ TEST_CASE("a list that ACLs only narrow lacks no rule") {
   CHECK(missing_rules(elsewhere, *narrow).at(0).starts_with("node_prefix"));
 }
 
+TEST_CASE("a denied session has a rule even if its node is hidden") {
+  const auto rights = rights_from("");
+  const auto denial =
+      require_stored(*rights, model::resource::session, "n1",
+                     model::access::write, "the node of this session");
+  const auto [resource, name] = denied_write(denial.failure().text);
+  CHECK(resource == "session");
+  const health::empty_lookup write{lookup_target::session_write, name};
+  CHECK(missing_rules(write, *rights).at(0) ==
+        R"(session_prefix "" { policy = "write" })");
+}
+
 TEST_CASE_FIXTURE(agent, "a burst of empty results is no problem") {
   for (int i = 0; i < 100; ++i)
     ask();
@@ -76,7 +90,7 @@ TEST_CASE_FIXTURE(agent, "a poller is reported until it stops") {
 
 TEST_CASE_FIXTURE(agent, "a watcher is reported until it gets the rule") {
   ask();
-  const auto waiter = table.wait({1, 0}, now);
+  const auto waiter = table.wait({1, 0}, lookup_target::service, now);
   CHECK(reports_after(5min));
   CHECK(resolutions <= 30);
   rights = rights_from(narrow_rules + (" " + table.problems("").at(0).subject));
@@ -86,7 +100,7 @@ TEST_CASE_FIXTURE(agent, "a watcher is reported until it gets the rule") {
 TEST_CASE_FIXTURE(agent, "a watcher that pauses is reported when it returns") {
   ask();
   CHECK_FALSE(reports_after(30s));
-  table.wait({1, 0}, now);
+  table.wait({1, 0}, lookup_target::service, now);
   ask();
   CHECK(reports_after(1s));
 }
@@ -94,8 +108,9 @@ TEST_CASE_FIXTURE(agent, "a watcher that pauses is reported when it returns") {
 TEST_CASE_FIXTURE(agent, "hidden keys count while their client waits a turn") {
   *table.count({1, 0}, now) = {
       .target = lookup_target::keys, .name = "config/", .is_confirmed = true};
-  CHECK_FALSE(table.wait({2, 1}, now));
-  const auto waiter = table.wait({1, 1}, now);
+  CHECK_FALSE(table.wait({2, 1}, lookup_target::keys, now));
+  CHECK_FALSE(table.wait({1, 1}, lookup_target::service, now));
+  const auto waiter = table.wait({1, 1}, lookup_target::keys, now);
   CHECK(reports_after(25s));
   CHECK_FALSE(reports_after(70s));
 }
@@ -104,13 +119,13 @@ TEST_CASE_FIXTURE(agent, "a client's harmless lookups make room for others") {
   std::vector<health::empty_lookups::waiter> waiters;
   for (std::uint64_t id = 1; id < 1000; ++id) {
     ask(id, "web");
-    if (auto waiter = table.wait({1, id}, now))
+    if (auto waiter = table.wait({1, id}, lookup_target::service, now))
       waiters.push_back(waiter);
   }
   CHECK(waiters.size() == health::empty_lookups::client_lookups_max);
   CHECK_FALSE(reports_after(30s));
   ask();
-  waiters.push_back(table.wait({1, 0}, now));
+  waiters.push_back(table.wait({1, 0}, lookup_target::service, now));
   CHECK(reports_after(30s));
 }
 

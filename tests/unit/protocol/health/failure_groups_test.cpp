@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <deque>
 
 namespace failure_groups_test {
@@ -47,6 +48,19 @@ TEST_CASE_FIXTURE(fleet, "each lost zone is one group") {
   groups = fail([](auto& one, const auto&) { return zone(one) == "2"; });
   REQUIRE(groups.size() == 2);
   CHECK(groups[1].common.at(0).value == "2");
+}
+
+TEST_CASE_FIXTURE(fleet, "a container's ID is no cause") {
+  for (std::size_t i : {1, 3})
+    instances[i].meta = model::string_map{{"praetor-container", "24f2"}};
+  const auto groups = fail([](auto& one, const auto&) {
+    return one.instance && one.instance->meta;
+  });
+  REQUIRE_FALSE(groups.empty());
+  for (const auto& group : groups)
+    CHECK(std::ranges::none_of(group.common, [](const auto& shared) {
+      return shared.key == "praetor-container";
+    }));
 }
 
 TEST_CASE_FIXTURE(fleet, "only a tag that separates the failures is named") {
