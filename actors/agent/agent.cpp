@@ -175,10 +175,12 @@ struct call_handler {
   agent_reply operator()(const http::agent::deregister_check& asked) {
     if (!state().local.checks.contains(asked.id))
       return not_registered("check", asked.id);
-    return settle([&](auto whose) {
-      state().core.remove_check(asked.id, whose);
-      return status();
-    });
+    return settle(
+        [&](auto whose) {
+          state().core.remove_check(asked.id, whose);
+          return status();
+        },
+        500, review_removal(state(), asked.id));
   }
 
   agent_reply operator()(const http::agent::update_check& asked) {
@@ -300,8 +302,8 @@ agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   call_handler handler{self,         action.pretty, action.who,
                        action.token, action.by,     action.has_default_token};
   io::bill_message(handler.client());
-  const auto shared_report = share_ttl_report(self, action);
-  const auto& call = shared_report ? *shared_report : action.request;
+  const auto resolved = resolve_shared_check(self, action);
+  const auto& call = resolved ? *resolved : action.request;
   if (auto denial = handler.refused(call))
     return answer_now(self, denial);
   if (auto reply = state.components.route(action))

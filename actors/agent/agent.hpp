@@ -177,6 +177,8 @@ review_registration(const agent_state& state,
 http::rendered_ptr
 review_registration(const agent_state& state,
                     const model::check_definition& definition);
+http::rendered_ptr review_removal(const agent_state& state,
+                                  const std::string& check_id);
 
 /// PUT /v1/agent/reload.
 agent_reply reload_files(agent_ptr self);
@@ -236,9 +238,9 @@ void stop_checker(agent_ptr self, const std::string& id);
 void on_report(agent_ptr self, const check_report& news);
 /// A TTL report counts for all checks that were defined with its ID and that
 /// its token may write. Returns the report for the first, and sends the others.
-/// Empty if the request needs no such treatment.
+/// A deregistration removes one of them. Empty for any other request.
 std::optional<http::agent::request>
-share_ttl_report(agent_ptr self, const http::agent_action& action);
+resolve_shared_check(agent_ptr self, const http::agent_action& action);
 
 // -- outages.cpp: failures that an outage may have caused --------------------
 

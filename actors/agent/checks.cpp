@@ -137,12 +137,38 @@ void on_report(agent_ptr self, const check_report& news) {
   carry_out(self);
 }
 
+namespace {
+
+// The token that has registered a check is the best sign of whose it is.
 std::optional<http::agent::request>
-share_ttl_report(agent_ptr self, const http::agent_action& action) {
+choose_removed_check(const model::local_state& local,
+                     const http::agent_action& action, const std::string& id) {
+  std::optional<http::agent::request> first;
+  for (const auto* check : checks_declared_as(local, id)) {
+    http::agent::request removal =
+        http::agent::deregister_check{check->record.id};
+    if (action.who && refuse(*action.who, removal, local))
+      continue;
+    if (check->definition.open().token == action.token)
+      return removal;
+    if (!first)
+      first = std::move(removal);
+  }
+  return first;
+}
+
+} // namespace
+
+std::optional<http::agent::request>
+resolve_shared_check(agent_ptr self, const http::agent_action& action) {
   const auto& local = self->state.local;
+  if (local.copied_checks.empty())
+    return std::nullopt;
+  if (const auto* removal =
+          std::get_if<http::agent::deregister_check>(&action.request))
+    return choose_removed_check(local, action, removal->id);
   const auto* report = std::get_if<http::agent::update_check>(&action.request);
-  if (report == nullptr || local.copied_checks.empty() ||
-      model::declared_check_id(report->id) != report->id)
+  if (report == nullptr || model::declared_check_id(report->id) != report->id)
     return std::nullopt;
   std::optional<http::agent::request> first;
   for (const auto* check : checks_declared_as(local, report->id)) {

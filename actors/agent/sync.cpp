@@ -134,9 +134,12 @@ void send(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
       return send(self, sync, done, when, token, attempt + 1);
     if (sync_outcome_of(failure) == sync_outcome::unknown)
       self->state.fences.on_abandoned(fence);
+    // A first result may arrive before the service of a file, and is resent.
+    const bool is_early = failure.code == errc::not_found && !sync->is_retry;
     if (failure.code == errc::ok) {
       log::info("agent: Synced {}", sync->text);
-    } else if (failure.code != errc::denied && !sync->is_fallback) {
+    } else if (failure.code != errc::denied && !sync->is_fallback &&
+               !is_early) {
       auto cause = sync->text + ": " + failure.text;
       const bool is_known = sync->is_retry && !self->state.sync_error.empty();
       log::write(is_known ? log::level::debug : log::level::warn,

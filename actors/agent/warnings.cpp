@@ -121,6 +121,11 @@ review_registration(const agent_state& state,
       state.local.find_check(definition.service_id, id) == nullptr);
 }
 
+http::rendered_ptr review_removal(const agent_state& state,
+                                  const std::string& check_id) {
+  return warn_registrant({removal_warning(state.local, check_id)}, true);
+}
+
 agent_reply reload_files(agent_ptr self) {
   auto needs_restart = self->state.context->on_reload();
   if (!needs_restart)

@@ -27,7 +27,8 @@ result<agent_flags> read_words(const http::cli::validation& what) {
                               });
   agent_flags flags;
   if (options != what.words.end()) {
-    auto parsed = parse_agent_flags({options, what.words.end()});
+    auto parsed = parse_agent_flags(
+        {*options == "--" ? options + 1 : options, what.words.end()});
     if (!parsed)
       return parsed;
     flags = *std::move(parsed);

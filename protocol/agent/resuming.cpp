@@ -4,6 +4,7 @@
 
 #include "protocol/agent/core.hpp"
 #include "protocol/base/strings.hpp"
+#include "protocol/model/local_definitions.hpp"
 
 #include <algorithm>
 
@@ -13,6 +14,7 @@ std::uint64_t core::definition_hash(const model::local_check& check) const {
   model::service_definition subject;
   subject.checks = {check.definition.open()};
   subject.checks.front().token.clear();
+  subject.checks.front().id = model::declared_check_id(check.record.id);
   if (auto owner = local_.services.find(check.record.service_id);
       owner != local_.services.end()) {
     const auto& instance = owner->second.definition.service;
@@ -41,6 +43,19 @@ bool has_registered_status(const model::local_check& check) {
   return !check.from_files && !check.has_result &&
          check.record.status != model::check_status::critical &&
          check.record.status == check.definition.open().status;
+}
+
+// An edit of another file may have moved the check to or from a shared ID.
+const std::pair<const std::string, model::saved_result>*
+find_result(const model::saved_results& results, const std::string& id,
+            std::uint64_t definition) {
+  const std::string declared(model::declared_check_id(id));
+  for (auto entry = results.by_check.lower_bound(declared);
+       entry != results.by_check.end() && entry->first.starts_with(declared);
+       ++entry)
+    if (entry->second.definition == definition)
+      return &*entry;
+  return nullptr;
 }
 
 } // namespace
@@ -93,10 +108,16 @@ void core::on_results_saved() {
 }
 
 void core::begin_resumption(const model::kept_local& kept) {
+  const auto saved_expiries = expiries_.by_check;
   for (const auto& [id, check] : local_.checks) {
     auto kind = check.definition.kind();
     if (kind.empty() || check.has_result || check.is_tag_check())
       continue;
+    const auto* saved =
+        kept.results ? find_result(*kept.results, id, definition_hash(check))
+                     : nullptr;
+    if (saved != nullptr && saved_expiries.contains(saved->first))
+      expiries_.by_check[id] = saved_expiries.at(saved->first);
     // Without an unexpired report, a TTL check has nothing to continue.
     const bool has_report =
         kind == "ttl" && check.from_files && expiries_.by_check.contains(id);
@@ -105,9 +126,7 @@ void core::begin_resumption(const model::kept_local& kept) {
                                   : kind == "alias" ? !status_of_alias(id)
                                                     : true);
     if (kept.results && kind != "alias") {
-      auto saved = kept.results->by_check.find(id);
-      if (saved == kept.results->by_check.end() ||
-          saved->second.definition != definition_hash(check) ||
+      if (saved == nullptr ||
           !model::check_status::is_known(saved->second.status))
         continue;
       // A configured status must not replace a failure.
@@ -115,7 +134,7 @@ void core::begin_resumption(const model::kept_local& kept) {
       if (!can_resume && (status != model::check_status::critical ||
                           !(kept.has_run_recently || has_report)))
         continue;
-      results_.by_check.insert(*saved);
+      results_.by_check.emplace(id, saved->second);
       if (status != model::check_status::passing)
         local_.set_status(id, status, "");
     }

@@ -177,7 +177,8 @@ std::string local_state::claim_check_id(const check_definition& definition,
   if (own_id == id || (own != nullptr && holder != checks.end() && !from_files))
     return own_id;
   // Nothing could end the copy of a maintenance mode.
-  if (holder != checks.end() && !holder->second.definition.kind().empty())
+  if (holder != checks.end() && !holder->second.definition.kind().empty() &&
+      checks.size() < local_checks_max)
     rename_check(id, copied_check_id(id, holder->second.record.service_id),
                  changes);
   if (!own_id.empty() &&
@@ -250,6 +251,10 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
       if (auto added = add_check(definition, true); accepts(definition, added))
         changes.append(*added);
   }
+  // The checker of an unchanged check reports only a new result.
+  if (discards_output)
+    for (const auto& [id, entry] : checks)
+      set_status(id, std::string(entry.own_status()), "");
   // A shared ID has passed through all its checks.
   std::set<std::string> started;
   std::erase_if(changes.start, [&](const auto& id) {
@@ -273,6 +278,14 @@ std::string taken_id_warning(const local_state& local,
          "; give each check its own ID";
 }
 
+std::string removal_warning(const local_state& local, const std::string& id) {
+  if (declared_check_id(id) != id || checks_declared_as(local, id).size() < 2)
+    return {};
+  return "several checks have the ID " + quoted(id) + ", and that of " +
+         check_owner_text(local.checks.at(id).record.service_id) +
+         " was removed; give each check its own ID";
+}
+
 std::vector<std::string> check_warnings(const local_state& local) {
   std::vector<std::string> warnings;
   for (const auto& [service_id, definitions] : local.detached_checks)
@@ -289,13 +302,14 @@ std::vector<std::string> check_warnings(const local_state& local) {
     id = declared_check_id(copy);
     const auto sharers = checks_declared_as(local, id);
     if (sharers.size() > 1)
-      warnings.push_back(std::to_string(sharers.size()) +
-                         " checks have the ID " + quoted(id) +
-                         ", so they run under IDs such as " + quoted(copy) +
-                         (sharers.back()->definition.kind() == "ttl"
-                              ? ", and share their TTL reports"
-                              : "") +
-                         "; give each check its own ID");
+      warnings.push_back(
+          std::to_string(sharers.size()) + " checks have the ID " + quoted(id) +
+          ", so they run under IDs such as " + quoted(copy) +
+          (sharers.back()->definition.kind() == "ttl"
+               ? ", and one service's TTL report keeps a dead one "
+                 "passing"
+               : "") +
+          "; give each check its own ID");
   }
   return warnings;
 }

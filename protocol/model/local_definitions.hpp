@@ -25,6 +25,9 @@ std::string taken_id_warning(const local_state& local,
                              const std::string& service_id,
                              const std::string& check_id);
 
+/// Empty unless the ID of this check, which must exist, may mean another one.
+std::string removal_warning(const local_state& local, const std::string& id);
+
 /// Describes the checks that lack their service or share an ID.
 std::vector<std::string> check_warnings(const local_state& local);
 

@@ -66,9 +66,11 @@ bool continues_check(const check_definition& next, const local_check& old) {
 // Whether the API corrects the owner of a check, as opposed to reusing its ID.
 bool moves_check(check_definition next, const local_check& old) {
   next.service_id = old.record.service_id;
+  // The TTL checks of two programs may differ in nothing but the token.
   return !old.from_files &&
          (next.service_id.empty() ||
-          is_same_check(packed_definition(next), old.definition));
+          (next.token == old.definition.open().token &&
+           is_same_check(packed_definition(next), old.definition)));
 }
 
 // The records of the ids that the list has under that name.
@@ -293,8 +295,9 @@ result<probe_changes> local_state::add_service(service_definition definition,
   fill_checks(definition);
   auto added =
       std::count_if(definition.checks.begin(), definition.checks.end(),
-                    [&](auto& check) { return !find_check(id, check.id); });
-  if (checks.size() + static_cast<std::size_t>(added) > local_checks_max)
+                    [&](auto& check) { return !checks.contains(check.id); });
+  if (added > 0 &&
+      checks.size() + static_cast<std::size_t>(added) > local_checks_max)
     return limit_error("checks", local_checks_max);
   if (auto ok = check_tag_limit(id, definition.checks, replace_checks); !ok)
     return ok.failure();
@@ -362,8 +365,7 @@ result<probe_changes> local_state::add_check(check_definition definition,
                   "ServiceID \"" + definition.service_id + "\" does not exist");
     owner = &found->second.definition.service;
   }
-  if (!find_check(definition.service_id, definition.id) &&
-      checks.size() >= local_checks_max)
+  if (!checks.contains(definition.id) && checks.size() >= local_checks_max)
     return limit_error("checks", local_checks_max);
   if (auto ok = check_tag_limit(definition.service_id, {&definition, 1}, false);
       !ok)

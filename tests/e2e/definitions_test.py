@@ -73,6 +73,8 @@ def same_warnings(binary, home):
     file = home / "all.json"
     file.write_text(json.dumps({"data_dir": str(home), **definitions}))
     warnings = run(binary, "validate", file, "-bind=127.0.0.1").ok().err
+    separated = run(binary, "validate", file, "--", "-bind=127.0.0.1")
+    equal(separated.ok().err, warnings)
     contains(warnings, 'an ID such as "shop-1"')
     contains(warnings, '"a.b" will not be discoverable via DNS')
     node = lone_server(binary, home)
@@ -154,6 +156,49 @@ def through_the_api(binary, home):
         {"Node": "n", "Address": "127.0.0.9", "Service": {"Service": "c.d"}},
     )
     contains(response.headers["X-Praetor-Warning"], "via DNS")
+
+
+@test("a program with its own token neither takes nor removes another's check")
+def separate_checks(binary, home):
+    server, client = secure_pair(binary, home)
+    names = "mail", "shop"
+    identities = [{"ServiceName": name} for name in names]
+    queries = {}
+    for name in names:
+        token = new_token(server, ServiceIdentities=identities)
+        queries[name] = f"?token={token['SecretID']}"
+        client.put(REGISTER + queries[name], {"Name": name})
+        ttl = {"Name": "up", "TTL": "1h", "ServiceID": name}
+        client.put("/v1/agent/check/register" + queries[name], ttl)
+    mail, shop = ("mail", "critical"), ("shop", "critical")
+    until_checks(server, {"up:copy-for:mail": mail, "up": shop})
+    client.put("/v1/agent/check/deregister/up" + queries["mail"])
+    until_checks(server, {"up": shop})
+
+
+@test("a reload of correct files gives no warning")
+def no_false_warning(binary, home):
+    server, client = secure_pair(binary, home)
+    until("the first sync", lambda: reload(client) == "")
+    token = service_token(server, "web")["SecretID"]
+    probe = {"tcp": f"{server.address}:8500", "interval": "1h"}
+    for i in range(20):
+        web = {"name": "web", "id": f"web{i}", "token": token, "check": probe}
+        client.define(f"web{i}", {"service": web})
+        check("failed to sync" not in reload(client), "a false warning")
+
+
+@test("removing a shared ID warns, and can be repeated for each check")
+def removal(binary, home):
+    node = lone_server(binary, home)
+    for name in "mail", "shop":
+        node.put(
+            REGISTER, {"Name": name, "Check": {"CheckID": "up", "TTL": "1h"}}
+        )
+    response = node.put("/v1/agent/check/deregister/up")
+    contains(response.headers["X-Praetor-Warning"], '"shop" was removed')
+    node.put("/v1/agent/check/deregister/up")
+    equal(node.get("/v1/agent/checks"), {})
 
 
 @test("a service without a token follows the default token")

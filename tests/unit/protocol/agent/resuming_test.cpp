@@ -319,4 +319,26 @@ TEST_CASE("agents that find the servers together compare at different times") {
         scaled_period(sync_interval, agents));
 }
 
+TEST_CASE("a check resumes after it has gained or lost a shared ID") {
+  const auto holder = probe("a");
+  auto copy = holder;
+  copy.id = "a:copy-for:web";
+  CHECK(restarted({copy}, true, results_after(holder, "warning"))
+            .status(copy.id) == "warning");
+  CHECK(restarted({holder}, true, results_after(copy, "warning")).status("a") ==
+        "warning");
+  CHECK(restarted({holder}, true, results_after(probe("ab"), "warning"))
+            .status("a") == "critical");
+}
+
+TEST_CASE("a TTL continues after its check has lost a shared ID") {
+  const auto holder = ttl("unexpired");
+  auto copy = holder;
+  copy.id = "unexpired:copy-for:web";
+  restarted host({copy}, true, results_after(holder, "passing"));
+  host.read_catalog();
+  CHECK(host.status(copy.id) == "passing");
+  CHECK(host.agent.resume_ttl(copy.id, 1000) == 1s);
+}
+
 } // namespace praetor::agent::resuming_test
