@@ -29,6 +29,13 @@ std::string run_of(const model::service& instance) {
          meta_value(instance, started_key);
 }
 
+// What `docker rename` leaves of a default ID, which is NODE:CONTAINER:PORT.
+std::string_view port_part(std::string_view service_id) {
+  const auto start = service_id.find(':', service_id.find(':') + 1);
+  return start == std::string_view::npos ? service_id
+                                         : service_id.substr(start);
+}
+
 std::string id_in_use(const char* kind, const std::string& id) {
   return std::string("the ") + kind + " ID " + health::quote(id) +
          " is already in use";
@@ -149,11 +156,13 @@ void reconciler::record_maintenance(const model::local_state& local,
   if (records.size() > maintenance_records_max)
     records.erase(records.begin(), records.end() - maintenance_records_max);
   for (auto& added : changes.registrations)
-    for (const auto& record : records)
+    for (auto& record : records)
       if (const auto& instance = added.definition.service;
-          record.service_id == instance.id &&
-          record.container_id == meta_value(instance, container_key))
+          port_part(record.service_id) == port_part(instance.id) &&
+          record.container_id == meta_value(instance, container_key)) {
         added.maintenance_reason = record.reason;
+        record.service_id = instance.id;
+      }
 }
 
 service_changes reconciler::compare(const snapshot& engine,

@@ -229,6 +229,9 @@ TEST_CASE_FIXTURE(docker_host, "maintenance mode outlasts a container's run") {
     CHECK(core.saved().stopping.contains("b"));
     std::swap(engine.containers, engine.stopping);
   }
+  SUBCASE("a new name") {
+    web->name = "renamed";
+  }
   SUBCASE("but not the container") {
     engine.containers = {{"c", web}};
     expected.reset();
