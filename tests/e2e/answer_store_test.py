@@ -82,6 +82,21 @@ def any_form(binary, home):
         relaunch(client)
 
 
+@test("other forms of a service follow a deploy just before an outage")
+def after_deploy(binary, home):
+    server = start_server(binary, home)
+    client = start_client(binary, home, server, telemetry=METRICS)
+    for count in range(1, 4):
+        add_instances(server, "web", range(count))
+        equal(len(client.get("/v1/health/service/web?passing")), count)
+        # An idle copy would be read again only after 18 seconds.
+        until("the agent reads its copy again",
+              lambda count=count: counter(client, "cache_refresh") >= count, 15)
+    client.get("/v1/status/leader")  # follows the last response
+    server.kill()
+    equal(len(client.get("/v1/catalog/service/web?stale")), 3)
+
+
 @test("the service behind an alias is kept current too")
 def alias(binary, home):
     server = start_server(binary, home)
