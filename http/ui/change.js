@@ -37,7 +37,7 @@ function key_words(before, after) {
 }
 
 function differences(before, after) {
-  const text = value => JSON.stringify(value ?? null).replaceAll('"', '') || '“”';
+  const text = value => JSON.stringify(value ?? null).replace(/\\(["\\])|"/g, '$1') || '“”';
   return Object.keys({ ...before, ...after })
     .filter(name => !BOOKKEEPING.includes(name) && text(before[name]) !== text(after[name]))
     .map(name => [before, after].every(one => one[name]?.constructor === Object)

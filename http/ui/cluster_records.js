@@ -60,7 +60,7 @@ const backup_columns = [
   { title: 'Saved', class: 'saved', cell: backup => moment(backup.Time) },
   { title: 'Size', class: 'number', cell: backup => size(backup.Size) },
   { title: 'Key', class: 'key second',
-    cell: ({ Key }) => Key === 'none' ? 'not encrypted' : Key || 'unknown' },
+    cell: ({ Key }) => Key || 'unknown' },
   { title: 'Location', class: 'location', cell: ({ Location, Servers, NeedsJoin }) => [
     Servers?.length > 0 && !Location.startsWith('s3://') && [shown(Servers.join(', ')), ': '],
     shown(Location),
