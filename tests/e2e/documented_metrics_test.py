@@ -16,8 +16,9 @@ RECORDS_METRICS = re.compile(r"metric|measured|gauge|count_request")
 # A name is one string literal, or has a variable between two literals.
 VARIABLE_PART = re.compile(r'\." \+ [^";]+ \+ "\.')
 NAME = re.compile(r'"([a-z][a-z_-]*(?:\.[a-zA-Z_<>-]+)+|process_\w+)"')
-# The names of files, routes and loggers.
-NOT_A_METRIC = re.compile(r"\.(json|keyring|_)$|^agent\.(server|client)$")
+# The names of files, routes, loggers and settings.
+NOT_A_METRIC = re.compile(
+    r"\.(json|keyring|_)$|^agent\.(server|client)$|^addresses\.")
 # The router builds this name from the route table.
 ROUTE_TIMER = "http.<>"
 
