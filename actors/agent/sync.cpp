@@ -98,6 +98,9 @@ struct pending_sync {
   model::author by = {};
   bool is_fallback = false;
   bool is_retry = false;
+  /// It may be a result for a service of a file, which only the comparison will
+  /// register. A failure counts if the retry fails too.
+  bool is_early = false;
 };
 
 // The leader takes out a node that leaves, which this would bring back.
@@ -134,12 +137,10 @@ void send(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
       return send(self, sync, done, when, token, attempt + 1);
     if (sync_outcome_of(failure) == sync_outcome::unknown)
       self->state.fences.on_abandoned(fence);
-    // A first result may arrive before the service of a file, and is resent.
-    const bool is_early = failure.code == errc::not_found && !sync->is_retry;
     if (failure.code == errc::ok) {
       log::info("agent: Synced {}", sync->text);
     } else if (failure.code != errc::denied && !sync->is_fallback &&
-               !is_early) {
+               !sync->is_early) {
       auto cause = sync->text + ": " + failure.text;
       const bool is_known = sync->is_retry && !self->state.sync_error.empty();
       log::write(is_known ? log::level::debug : log::level::warn,
@@ -327,7 +328,8 @@ void propose(agent_ptr self, const agent::proposal& what) {
   auto sync = std::make_shared<const pending_sync>(pending_sync{
       what.number,
       std::visit([](auto& one) { return model::command(one); }, what.command),
-      what.text, what.by, what.is_fallback, what.is_retry});
+      what.text, what.by, what.is_fallback, what.is_retry,
+      !what.is_retry && !self->state.has_compared_files});
   ++self->state.syncs_in_progress;
   if (self->state.is_displaced || would_rejoin(self->state, sync->command))
     return finish(self, *sync, sync_outcome::rejected);

@@ -185,7 +185,8 @@ def no_false_warning(binary, home):
     for i in range(20):
         web = {"name": "web", "id": f"web{i}", "token": token, "check": probe}
         client.define(f"web{i}", {"service": web})
-        check("failed to sync" not in reload(client), "a false warning")
+        warnings = reload(client)
+        check("failed to sync" not in warnings, warnings)
 
 
 @test("removing a shared ID warns, and can be repeated for each check")
