@@ -135,8 +135,10 @@ TEST_CASE_FIXTURE(connected_client,
   CHECK(!trusts_ca(core.identity().trust, "first"));
 }
 
-TEST_CASE_FIXTURE(connected_client, "an identity of release 0.4.0 decodes") {
+TEST_CASE_FIXTURE(connected_client, "identities of earlier releases decode") {
   auto bytes = encode_host_identity(cluster);
+  bytes.resize(bytes.size() - 2); // `forget_after` and `first_tokens`
+  CHECK(*decode_host_identity(bytes) == cluster);
   bytes.pop_back(); // the length of `restored_cas`
   CHECK(*decode_host_identity(bytes) == cluster);
 }
