@@ -285,7 +285,8 @@ empty_lookups::problems(const std::string& node) const {
   for (const auto& [group, needed] : by_client) {
     const auto& client = std::get<std::string>(group);
     auto problem = problem_for(*needed.example, needed.rules);
-    problem.detail = "On " + node + ": " + client + ".";
+    problem.detail = "On " + node + ": ";
+    problem.detail += client + ".";
     if (auto same = std::ranges::find(found, problem); same != found.end())
       same->detail += " Also " + client + ".";
     else

@@ -82,8 +82,9 @@ private:
   template <class Record>
   version<Record> rewind(model::change_kind kind, version<Record> current,
                          auto is_selected) {
-    each_change<Record>(kind, is_selected,
-                        [&](auto before, const Record&) { current = before; });
+    each_change<Record>(
+        kind, is_selected,
+        [&](const auto& before, const Record&) { current = before; });
     return current;
   }
 
@@ -98,7 +99,7 @@ private:
     };
     auto current = by_id(name) ? by_id(name) : by_name(name);
     auto id = current ? current->id : "";
-    each_change<Record>(kind, is_named, [&](auto before, const Record&) {
+    each_change<Record>(kind, is_named, [&](const auto& before, const Record&) {
       if (before && is_named(*before) && before->modified <= request_.at)
         id = before->id;
     });
@@ -250,10 +251,11 @@ record_restorer::plan_intentions(const model::intention_end& destination) {
   auto belongs = [&](const model::intention& rule) {
     return rule.destination == destination;
   };
-  each_change<model::intention>(model::change_kind::intention, belongs,
-                                [&](auto before, const model::intention& rule) {
-                                  by_id[rule.id] = before;
-                                });
+  each_change<model::intention>(
+      model::change_kind::intention, belongs,
+      [&](const auto& before, const model::intention& rule) {
+        by_id[rule.id] = before;
+      });
   model::intention_list earlier;
   bool differs = false;
   for (const auto& [id, rule] : by_id) {
