@@ -381,7 +381,8 @@ void save_again(raft_peer_ptr self) {
   auto& state = self->state;
   if (!state.refused_save || state.time->now() < state.refused_due)
     return;
-  state.refused_due = state.time->now() + disk_full_retry;
+  // The response to a second retry would count as that of the next save.
+  state.refused_due = instant::max();
   request_save(self, *state.refused_save, state.saving_anew);
 }
 

@@ -516,6 +516,27 @@ TEST_CASE_FIXTURE(peer_fixture, "a peer whose log fails stops, fails those "
   CHECK(after->failure);
 }
 
+TEST_CASE_FIXTURE(peer_fixture,
+                  "a full and slow disk gets one retry at a time") {
+  start_and_lead();
+  post("k");
+  world.settle();
+  for (int refusals = 0; refusals < 2; ++refusals) {
+    auto refused = saves.requests.front().promise;
+    saves.requests.clear();
+    world.inside(writer, [&] {
+      refused.deliver(
+          caf::make_error(caf::sec::runtime_error, std::string("full"),
+                          static_cast<std::uint8_t>(errc::disk_full)));
+    });
+    for (int step = 0; step < 100; ++step)
+      world.pass(disk_full_retry / 20);
+    REQUIRE(saves.requests.size() == 1);
+  }
+  save_all();
+  CHECK_FALSE(readers->disk.is_full());
+}
+
 TEST_CASE_FIXTURE(peer_fixture, "a peer whose log writer is gone stops") {
   start_and_lead();
   world.kill(writer);
