@@ -33,6 +33,7 @@ void freshness::on_append(const append_entries& append, instant now) {
   const auto elapsed = now - std::exchange(received_at_, now);
   if (std::exchange(leader_term_, append.in_term) != append.in_term) {
     queue_time_ = {};
+    inherited_ = {};
     sent_at_ = sent_at;
   } else {
     queue_time_ += elapsed - elapsed / clock_drift_divisor;
@@ -43,7 +44,17 @@ void freshness::on_append(const append_entries& append, instant now) {
     queue_time_ -= span(std::min<std::uint64_t>(advance, queue_time_.count()));
     sent_at_ = sent_at;
   }
-  on_commit(append.commit, now - queue_time_);
+  // A new leader learns only with its first commit which of the entries of
+  // earlier terms are committed (Raft paper, section 8).
+  if (append.previous.in_term < append.in_term)
+    inherited_ = std::max(inherited_, append.previous.index);
+  for (const auto& sent : append.entries) {
+    if (sent.in_term == append.in_term)
+      break;
+    inherited_ = std::max(inherited_, sent.index);
+  }
+  if (append.commit >= inherited_)
+    on_commit(append.commit, now - queue_time_);
 }
 
 std::optional<instant> freshness::complete_at(log_index applied) {

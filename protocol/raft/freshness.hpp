@@ -32,6 +32,7 @@ private:
   std::optional<instant> complete_at_;
   /// The latest append, by the leader's clock and by this server's.
   term leader_term_;
+  log_index inherited_; // the leader's last known entry of an earlier term
   std::int64_t sent_at_ = 0;
   instant received_at_{};
   span queue_time_{};

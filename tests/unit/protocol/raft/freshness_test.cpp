@@ -47,6 +47,18 @@ TEST_CASE_FIXTURE(following, "appends that queued up are no proof of it") {
   CHECK(age(append.commit) == 0s);
 }
 
+TEST_CASE_FIXTURE(following, "a new leader's commit index may be too low") {
+  receive(5, 50ms, 50ms);
+  append.in_term = {2};
+  append.previous = {{7}, {1}};
+  receive(1, 1min, 1min);
+  CHECK(age({6}) == 1min);
+  append.previous = {{8}, {2}};
+  receive(2, 0s, 0s);
+  CHECK(age({6}) == 1min);
+  CHECK(age({8}) == 0s);
+}
+
 TEST_CASE_FIXTURE(following, "a fast clock does not age a follower's state") {
   receive(1000, 50ms, 55ms);
   CHECK(age(append.commit) == 0s);
