@@ -56,7 +56,11 @@ status fence_table::admit(std::string_view node, sync_fence fence,
                           std::uint64_t raft_term) {
   if (epochs_.size() >= nodes_max)
     epochs_.clear();
-  auto& highest = epochs_[fnv1a(node)];
+  // The term of a cluster that this one replaces may have had the same number.
+  auto& highest =
+      epochs_
+          .try_emplace(fnv1a(node), std::min(fence.epoch + 1, fence_epoch_max))
+          .first->second;
   highest = std::max(highest, fence.epoch);
   if (fence.term != reduced_term(raft_term) || fence.epoch < highest)
     return outdated_fence(encode_fence({reduced_term(raft_term), highest}));

@@ -4,9 +4,9 @@
 //
 // An agent begins a new epoch whenever a command's outcome is unknown. The
 // leader remembers each node's highest epoch, and rejects lower ones. A new
-// leader has no such memory, so it rejects all fences of other terms. A
-// rejection names a valid fence, with which the agent repeats the commands that
-// it still waits for.
+// leader has no such memory, so it rejects all fences of other terms, and the
+// first of each node. A rejection names a valid fence, with which the agent
+// repeats the commands that it still waits for.
 //
 // A fence travels in place of the time of the command's stamp. Leaders of
 // earlier releases take it for a wrong clock and replace it, so it needs no

@@ -39,6 +39,10 @@ TEST_CASE_FIXTURE(fenced_agent, "an abandoned command cannot follow the next") {
   CHECK(sync() == 0);
   CHECK(!leader.admit("n", abandoned, raft_term));
   CHECK(!fence_table().admit("n", abandoned, raft_term + 1));
+  fence_table rebuilt_cluster;
+  for (int i = 0; i < 2; ++i)
+    CHECK(!rebuilt_cluster.admit("n", abandoned, raft_term));
+  CHECK(!leader.admit("other", {}, raft_term));
   CHECK(leader.admit("other", abandoned, raft_term));
 }
 
