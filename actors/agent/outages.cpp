@@ -84,8 +84,11 @@ void hold_unlisted_failures(agent_ptr self,
   auto& state = self->state;
   for (const auto& [id, check] : state.local.checks)
     if (has_own_failure(state, check) && !state.core.is_unsynced(check.record))
+      // A restore may list the check before a result from before the agent's
+      // restart arrives.
       if (auto listed = in_catalog(id);
-          listed && listed->status == model::check_status::passing)
+          listed ? listed->status == model::check_status::passing
+                 : !check.has_result)
         hold_failure(state, check);
   apply_holds(self);
 }

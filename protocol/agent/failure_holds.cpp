@@ -114,10 +114,13 @@ void failure_holds::on_leader_test(const std::string& id, instant sent_at,
   auto beat = heartbeats_.find(id);
   const bool is_probed = beat == heartbeats_.end();
   const auto waited = now - sent_at;
-  if (waited <= (is_probed ? prompt_leader_test : prompt_heartbeat_test)) {
+  const bool has_timed_out = found->second.has_timed_out;
+  if (waited <= (is_probed && !has_timed_out ? prompt_leader_test
+                                             : prompt_heartbeat_test)) {
     release(id);
   } else if (is_probed) {
     recheck_until(id, now + std::min(waited, recovery_time_min), now);
+    holds_.at(id).has_timed_out = has_timed_out;
   } else {
     recovered_at_ = std::max(recovered_at_, now + recovery_time_min);
     beat->second.last = now; // its client has waited until now
@@ -168,7 +171,12 @@ void failure_holds::on_timer(instant now) {
   timer_ = instant::max();
   for (auto next = holds_.begin(); next != holds_.end();) {
     auto& [id, entry] = *next++;
-    if (now >= entry.deadline) {
+    // A probe also hangs in a further outage, of which a client learns late.
+    if (now >= entry.deadline && is_client_ && !outage_start_ &&
+        entry.trusted_from != instant::max() && !entry.has_timed_out) {
+      test_leader(id, now);
+      entry.has_timed_out = true;
+    } else if (now >= entry.deadline) {
       release(std::string(id));
       continue;
     }

@@ -80,6 +80,7 @@ private:
     instant trusted_from = instant::max();
     instant next_probe = instant::max();
     bool is_testing_leader = false;
+    bool has_timed_out = false; // once, and the next time ends it
   };
   struct heartbeat {
     instant last{};

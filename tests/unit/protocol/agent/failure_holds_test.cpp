@@ -64,6 +64,15 @@ TEST_CASE_FIXTURE(held_check, "a failure of an outage needs a later result") {
   SUBCASE("a probe that hangs is not awaited") {
     run_timer();
     CHECK(now - ended == recovery_time_max + recheck_patience);
+    CHECK(is_held());
+    holds.on_leader_test("c", now, now + 600ms);
+  }
+  SUBCASE("a probe that hangs in an unnoticed outage gets one more chance") {
+    run_timer();
+    holds.on_leader_test("c", now, now + 2s);
+    REQUIRE(is_held());
+    CHECK(rechecks == 2);
+    holds.on_timer(now + 1min);
   }
   SUBCASE("no client waits through the next outage") {
     holds.on_leader(false, now);
