@@ -7,6 +7,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/submit.hpp"
+#include "protocol/base/error_hints.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/stagger.hpp"
 #include "protocol/gossip/duplicates.hpp"
@@ -292,6 +293,10 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
     if (is_denied && !sync->is_fallback) {
       note_blocked(self->state, sync->command, sync->text);
       self->state.core.on_denial(sync->number);
+      // A restore may have removed the node. The repairs of a comparison have
+      // no author, so they cause no further one.
+      if (!sync->by.node.empty() && denied_write(failure.text).first == "node")
+        self->state.core.compare();
     } else {
       self->state.blocked.erase(sync->text);
     }
