@@ -51,10 +51,8 @@ span catch_up_spacing(const stored_copy& copy, std::size_t agents) {
   const auto copies =
       static_cast<int>(std::min<std::size_t>(copy.topic->copies.size(), 100));
   const auto sent_bytes = copy.records() ? 0 : size_of(*copy.content);
-  // No client has asked for a spare copy yet, so a large fleet spends little.
-  const auto fleet_pace = pace(agents) * (copy.is_spare ? 20 : 1);
   return std::min(rare_spacing,
-                  std::max<span>({2ms * copies * copies, fleet_pace,
+                  std::max<span>({2ms * copies * copies, pace(agents),
                                   4us * static_cast<int>(sent_bytes)}));
 }
 
@@ -120,9 +118,9 @@ answer_store::need_of(const stored_copy& copy, instant now) const {
       copy.kind() == copy_kind::dns && copy.about.is_service;
   if (is_behind(copy) && !is_optional) {
     const bool is_in_use = now - copy.read_at <= polled_time;
-    const auto spacing = std::min(
-        is_in_use ? catch_up_spacing(copy, agents_) : rare_spacing,
-        is_in_demand && !copy.is_spare ? steady_spacing : rare_spacing);
+    const auto spacing =
+        std::min(is_in_use ? catch_up_spacing(copy, agents_) : rare_spacing,
+                 is_in_demand ? steady_spacing : rare_spacing);
     return refresh_need{std::max({at_once.due, copy.watched_at + steady_spacing,
                                   copy.refreshed_at + spacing}),
                         is_in_demand ||

@@ -1,7 +1,9 @@
 #include "actors/serving/store/answer_file.hpp"
 
+#include "actors/serving/views/view_protocol.hpp"
 #include "protocol/notices/notifier.hpp"
 #include "storage/disk/simulated_disk.hpp"
+#include "storage/state/views/record_patch.hpp"
 
 #include <doctest/doctest.h>
 #include <spdlog/spdlog.h>
@@ -286,6 +288,7 @@ struct followed_host : host {
   modify_index index = 1;
   std::string body = "first";
   int refreshes = 0;
+  std::size_t agents = 1;
 
   void change(notices::topic topic, std::string next) {
     server.on_change(topic, ++index);
@@ -300,7 +303,7 @@ struct followed_host : host {
   }
   void run(span duration) {
     for (const auto end = now + duration; now < end;) {
-      auto work = answers->take_work(1, now += 100ms);
+      auto work = answers->take_work(agents, now += 100ms);
       for (const auto& [read, rpc] : work.reads) {
         answers->complete(read, reply(body, index), now);
         ++refreshes;
@@ -430,6 +433,25 @@ TEST_CASE_FIXTURE(followed_host, "a token keeps up with what another sees") {
   answers->set_level(agent::service_level::none, now);
   token = idle;
   CHECK(find(web) == "24");
+}
+
+TEST_CASE_FIXTURE(followed_host, "unused forms keep up in a large fleet") {
+  agents = 5000;
+  int service_reads = 0;
+  for (int round = 0; round < 5; ++round) {
+    const auto read = begin("/v1/health/service/web?stale&passing");
+    auto response = reply(body, ++index);
+    response.facts.read_from = index;
+    answers->complete(read, response, now);
+    for (const auto& [refresh, rpc] :
+         answers->take_work(agents, now += 1s).reads) {
+      auto records = reply(storage::make_patch(nullptr, {}), index);
+      records.content_type = view_protocol::patch_type;
+      answers->complete(refresh, records, now);
+      ++service_reads;
+    }
+  }
+  CHECK(service_reads == 5);
 }
 
 TEST_CASE_FIXTURE(followed_host, "a response that spans topics is polled") {
