@@ -45,12 +45,13 @@ void on_news(member_recorder_ptr self, const pool_event& news) {
       write_soon(self);
     return;
   }
-  model::known_member now{who.name, who.at.host, who.at.port, tag(who, "id")};
+  model::known_member now{who.name, who.at.host, who.at.port, tag(who, "id"),
+                          !is_server(who) && !is_unconfirmed_server(who)};
   auto& known = state.known[who.name];
   if (known == now)
     return;
   known = std::move(now);
-  if (!is_server(who) && !is_unconfirmed_server(who))
+  if (known.is_client)
     return write_soon(self);
   // After a crash, this address may be the only way back into the cluster.
   state.due = true;

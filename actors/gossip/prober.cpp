@@ -361,7 +361,9 @@ caf::typed_response_promise<gossip_joined> join(gossip_prober_ptr self,
     state.join_of.emplace(*which, number);
     ++begun.pending;
   }
-  for (const auto& [name, host, port, id] : wanted.remembered)
+  if (std::ranges::any_of(wanted.remembered, &model::known_member::is_client))
+    state.isolation.on_rejoin_of_clients(state.time->now());
+  for (const auto& [name, host, port, id, is_client] : wanted.remembered)
     if (auto which = state.core->rejoin(
             {0, name, {host, port}, gossip::pack_tags({{"id", id}})},
             state.time->now())) {

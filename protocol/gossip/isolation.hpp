@@ -30,6 +30,8 @@ public:
     if (has_other_clients)
       on_missing_route(now);
   }
+  /// A restarted agent probes no one until a member has responded.
+  void on_rejoin_of_clients(instant now) { on_missing_route(now); }
   void on_missing_route(instant now) {
     if (!has_refusal_)
       silent_at_ = std::min(silent_at_, now + echo_time);

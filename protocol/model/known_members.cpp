@@ -1,7 +1,7 @@
 // The format: a version (1 byte: 1), whether the node left (0 or 1), the number
 // of members (a varint), and for each its name, host and port (a varint).
-// The node ID and a zero byte precede the name, where earlier releases ignore
-// them.
+// The node ID and a zero byte precede the name, and a zero byte follows that of
+// a client agent. Earlier releases ignore them there.
 
 #include "protocol/model/known_members.hpp"
 
@@ -23,7 +23,8 @@ std::string encode(const known_members& what) {
   out.varint(what.others.size());
   for (auto& one : what.others) {
     PRAETOR_ASSERT(one.port != 0);
-    out.bytes(one.id.empty() ? one.name : one.id + '\0' + one.name);
+    out.bytes((one.id.empty() ? one.name : one.id + '\0' + one.name) +
+              std::string(one.is_client ? 1 : 0, '\0'));
     out.bytes(one.host);
     out.varint(one.port);
   }
@@ -48,6 +49,9 @@ result<known_members> decode_known_members(std::string_view bytes) {
   for (; count > 0; --count) {
     auto& one = found.others.emplace_back();
     one.name = in.bytes();
+    one.is_client = one.name.ends_with('\0');
+    if (one.is_client)
+      one.name.pop_back();
     if (auto end = one.name.find('\0'); end != 0 && end != std::string::npos) {
       one.id = one.name.substr(0, end);
       one.name.erase(0, end + 1);

@@ -19,7 +19,8 @@ struct known_member {
   std::string name;
   std::string host;
   std::uint16_t port = 0;
-  std::string id = {}; // empty if an earlier release has saved the member
+  std::string id = {};    // empty if an earlier release has saved the member
+  bool is_client = false; // likewise false
   friend bool operator==(const known_member&, const known_member&) = default;
 };
 

@@ -77,6 +77,12 @@ def cut_off(binary, home):
     until("a saved answer for another host", lambda: remote() == 0)
     ip("link set pod3 nomaster")
     check_defers()
+    agent.kill()
+    agent.log_path.write_text("")
+    agent.launch().until_log("no server responds", 60)
+    check_defers()
+    ip("link set pod3 master pods")
+    until("a saved answer beside other clients", lambda: remote() == 0, 60)
 
 
 @test("a revoked host stops answering from its copy")

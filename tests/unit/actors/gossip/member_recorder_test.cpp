@@ -55,6 +55,7 @@ TEST_CASE_FIXTURE(recorder_fixture, "others are kept until they leave, failed "
   CHECK(kept() == "abc");
   CHECK(file->load().others[0].host == "10.0.0.1");
   CHECK(file->load().others[0].port == 8301);
+  CHECK(file->load().others[0].is_client);
   news(change::failed, "a");
   news(change::left, "b");
   news(change::reaped, "c");

@@ -11,7 +11,9 @@ TEST_SUITE("known members") {
   TEST_CASE("they come back from their bytes, and cut ones do not") {
     known_members all;
     all.left = true;
-    all.others = {{"a", "10.0.0.1", 8301}, {"b", "fe80::1", 1}};
+    all.others = {{"a", "10.0.0.1", 8301},
+                  {"b", "fe80::1", 1, "id", true},
+                  {"c", "h", 1, "", true}};
     auto bytes = encode(all);
     auto again = decode_known_members(bytes);
     REQUIRE(again);
