@@ -117,14 +117,6 @@ void wait(backup_keeper_ptr self, span pause = backup_poll) {
                      ++state.timers);
 }
 
-void report_backup_job(const backup_keeper_state& state, const job_kind& job,
-                       const std::string& cause) {
-  if (cause.empty())
-    state.readers->jobs.forget(job);
-  else
-    state.readers->jobs.fail(job, cause);
-}
-
 void record_backup_failure(backup_keeper_state& state, const std::string& why) {
   log::error("agent.snapshot: failed to create a backup: {}", why);
   state.readers->jobs.fail(backup_job, why);
@@ -170,15 +162,15 @@ void apply_backup_plan(backup_keeper_ptr self, const backup_plan& plan) {
   state.is_scheduled &= previous.path == plan.target.path &&
                         previous.interval == plan.target.interval &&
                         previous.key == plan.target.key;
-  report_backup_job(state, backup_settings_job, plan.conflict);
+  state.readers->jobs.set_problem(backup_settings_job, plan.conflict);
   if (!plan.update)
     return state.readers->jobs.forget(backup_policy_job);
   submit(self, state.cluster,
          admit(model::backup_policy_set{encode_backup_policy(*plan.update)},
                command_origin::server, *state.readers),
          [self](const model::outcome& outcome) {
-           report_backup_job(self->state, backup_policy_job,
-                             outcome.failure.text);
+           self->state.readers->jobs.set_problem(backup_policy_job,
+                                                 outcome.failure.text);
          });
 }
 
@@ -198,12 +190,13 @@ void review_backups(backup_keeper_state& state, const backup_outcome& found) {
              found.newest->bytes != saved->bytes)
       problem = backup_name(saved->created_at) + " has changed its size";
   }
-  report_backup_job(state, backup_files_job, problem);
-  report_backup_job(state, backup_fallback_job, found.fallback_cause);
-  report_backup_job(state, backup_unencrypted_job,
-                    found.unencrypted == 0 ? ""
-                                           : std::to_string(found.unencrypted) +
-                                                 " in " + state.target.path);
+  state.readers->jobs.set_problem(backup_files_job, problem);
+  state.readers->jobs.set_problem(backup_fallback_job, found.fallback_cause);
+  state.readers->jobs.set_problem(backup_unencrypted_job,
+                                  found.unencrypted == 0
+                                      ? ""
+                                      : std::to_string(found.unencrypted) +
+                                            " in " + state.target.path);
   auto& warning = state.report.warning;
   warning = problem.empty() ? "" : backup_files_job.problem + (": " + problem);
   if (!found.fallback_cause.empty())
@@ -219,7 +212,7 @@ void finish_search(backup_keeper_ptr self, const backup_outcome& found) {
     return search_backups(self);
   apply_backup_plan(self, found.plan);
   if (!state.leads)
-    report_backup_job(state, backup_access_job, found.failure.text);
+    state.readers->jobs.set_problem(backup_access_job, found.failure.text);
   else if (state.target.path.empty())
     state.readers->jobs.forget(backup_job);
   else if (!state.is_scheduled && found.failure.code == errc::ok)

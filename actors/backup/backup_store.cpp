@@ -1,5 +1,6 @@
 #include "actors/backup/backup_store.hpp"
 
+#include "actors/messages/job_board.hpp"
 #include "http/cloud/s3_bucket.hpp"
 #include "storage/disk/backups.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -65,6 +66,7 @@ public:
       bytes += chunk ? chunk->size() : 0;
       return chunk;
     });
+    report_encryption();
     if (ok)
       ok = verify(std::bind_front(&bucket_store::read, this, name));
     if (ok)
@@ -82,6 +84,21 @@ public:
   }
 
 private:
+  void report_encryption() const {
+    static constexpr job_kind job{
+        .name = "backup-encryption",
+        .problem = "Backups may not use the bucket's own KMS key",
+        .advice = "Allow s3:GetEncryptionConfiguration on the bucket, or add "
+                  "sse or sse_kms_key_id to its URL.",
+        .level = health::severity::note,
+        .grace = {},
+        .is_leader_only = true};
+    const auto& guess = bucket_.guessed_encryption();
+    process_jobs().set_problem(
+        job,
+        guess.empty() ? "" : "its policy demands a header, which is " + guess);
+  }
+
   http::cloud::s3_bucket bucket_;
 };
 

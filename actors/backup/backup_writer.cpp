@@ -91,20 +91,15 @@ bool choose_backup_target(backup_writer_state& state,
 
 void report_other_writers(const backup_folder& in, const backup_target& target,
                           const backup_inventory& inventory, wall_ns now) {
-  auto report = [](const job_kind& job, const std::string& cause) {
-    if (cause.empty())
-      process_jobs().forget(job);
-    else
-      process_jobs().fail(job, cause);
-  };
   // Before this term, a leader of an earlier release may have been writing.
   const auto recent =
       3 * std::min<span>(target.interval, std::chrono::days(1)).count();
-  report(backup_second_writer_job,
-         inventory.describe_others(in.writer, target.path,
-                                   std::max(in.writer_since, now - recent),
-                                   now));
-  report(backup_others_job, inventory.describe_others(in.writer, target.path));
+  process_jobs().set_problem(
+      backup_second_writer_job,
+      inventory.describe_others(in.writer, target.path,
+                                std::max(in.writer_since, now - recent), now));
+  process_jobs().set_problem(backup_others_job,
+                             inventory.describe_others(in.writer, target.path));
 }
 
 result<backup_inventory> take_inventory(backup_writer_state& state,

@@ -7,6 +7,7 @@
 #include "actors/config/template.hpp"
 #include "actors/net/sockets.hpp"
 #include "actors/node/enroll.hpp"
+#include "http/records/operator/backup_cipher.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -125,6 +126,10 @@ status enroll_data_dir(const http::cli::host_setup& setup,
   agent_events events;
   if (auto ok = events.open(); !ok)
     return ok;
+  // This runs as the agent's user. The file may be installed later.
+  if (auto keys = http::read_backup_keys(config.backups.encryption_key_file);
+      config.server && !keys)
+    std::cerr << "Warning: backups will fail: " << keys.failure().text << '\n';
   auto data = inspect_host_data(setup, config);
   if (!data)
     return data.failure();

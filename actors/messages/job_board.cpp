@@ -90,6 +90,13 @@ void job_board::forget(const job_kind& kind) {
   std::erase_if(owned_, [&](const auto& job) { return job.name == kind.name; });
 }
 
+void job_board::set_problem(const job_kind& kind, std::string_view cause) {
+  if (cause.empty())
+    forget(kind);
+  else
+    fail(kind, cause);
+}
+
 void job_board::forget_leader_jobs() {
   const std::lock_guard guard(mutex_);
   std::erase_if(owned_,

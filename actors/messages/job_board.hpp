@@ -77,6 +77,8 @@ public:
                      std::string_view instance = {});
   /// For a job that has stopped. Removes all its instances.
   void forget(const job_kind& kind);
+  /// For a condition: an empty `cause` forgets the job.
+  void set_problem(const job_kind& kind, std::string_view cause);
   void forget_leader_jobs();
 
   /// Each copy of the result represents one job, which is listed from its first

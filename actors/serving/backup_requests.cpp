@@ -16,6 +16,9 @@ namespace praetor::actors {
 struct backup_access {
   backup_settings settings;            // of the worker, like the store
   std::unique_ptr<backup_store> store; // null without a path
+  /// The server's own setting. It saves backups there before the cluster has a
+  /// location, and while it cannot write to that.
+  std::string own_path;
   blocking_worker worker;
   std::atomic<int> pending = 0;
 };
@@ -39,11 +42,21 @@ void follow_backup_target(backup_access& access, const backup_target& target) {
         target.path.empty() ? nullptr : open_backup_store(target.path);
 }
 
+std::unique_ptr<backup_store> open_fallback(const backup_access& access) {
+  return access.own_path.empty() || access.own_path == access.settings.path
+             ? nullptr
+             : open_backup_store(access.own_path);
+}
+
 result<std::string> list_own_backups(backup_access& access) {
   auto files = access.store ? access.store->list() : std::vector<stored_file>();
   if (!files)
     return fail(errc::io, files.failure().text);
-  return http::cloud::encode_backup_listing({access.settings.path, *files});
+  http::cloud::backup_listing listing{{access.settings.path, *files}};
+  if (auto fallback = open_fallback(access))
+    if (auto earlier = fallback->list())
+      listing.fallback = {access.own_path, *earlier};
+  return http::cloud::encode_backup_listing(listing);
 }
 
 result<std::string> read_own_backup(backup_access& access,
@@ -53,9 +66,12 @@ result<std::string> read_own_backup(backup_access& access,
   auto keys = http::read_backup_keys(access.settings.encryption_key_file);
   if (!keys)
     return keys.failure();
+  const auto fallback = open_fallback(access);
+  auto* store = fallback && fallback->read(backup.name, 0, 1)
+                    ? fallback.get()
+                    : access.store.get();
   auto reader = http::backup_reader::open(
-      std::bind_front(&backup_store::read, access.store.get(), backup.name),
-      *keys);
+      std::bind_front(&backup_store::read, store, backup.name), *keys);
   return reader ? reader->part(backup.part) : reader.failure();
 }
 
@@ -194,6 +210,7 @@ std::shared_ptr<backup_access> make_backup_access(const agent_config& config) {
   const auto& settings = config.backups;
   auto access = std::make_shared<backup_access>();
   access->settings = settings;
+  access->own_path = settings.path;
   if (!settings.path.empty())
     access->store = open_backup_store(settings.path);
   return access;

@@ -9,69 +9,85 @@
 #include <map>
 
 namespace praetor::http::cloud {
+namespace {
 
-std::string encode_backup_listing(const backup_listing& listing) {
+boost::json::object encode_backup_location(const backup_location& location) {
   boost::json::object files;
-  for (const auto& backup : find_backups(listing.files)) {
+  for (const auto& backup : find_backups(location.files)) {
     files[backup_name(backup.created_at)] = backup.bytes;
     if (!backup.label.cluster.empty())
       files[label_file_name(backup)] = 0;
     if (!backup.key.empty())
       files[key_file_name(backup)] = 0;
   }
-  return serialize(
-      boost::json::object{{"Path", listing.path}, {"Files", std::move(files)}});
+  return {{"Path", location.path}, {"Files", std::move(files)}};
+}
+
+backup_location decode_backup_location(const boost::json::value& encoded) {
+  backup_location location{text_of(encoded, "Path"), {}};
+  const auto& files = member_of(encoded, "Files");
+  for (const auto& file : fields_of(files))
+    location.files.push_back(
+        {std::string(file.key()), number_of(files, file.key())});
+  return location;
+}
+
+} // namespace
+
+std::string encode_backup_listing(const backup_listing& listing) {
+  auto encoded = encode_backup_location(listing.current);
+  if (!listing.fallback.files.empty())
+    encoded["Fallback"] = encode_backup_location(listing.fallback);
+  return serialize(encoded);
 }
 
 result<backup_listing> decode_backup_listing(std::string_view json) {
   auto document = parse_json_document(json);
   if (!document)
     return document.failure();
-  backup_listing listing{text_of(*document, "Path"), {}};
-  const auto& files = member_of(*document, "Files");
-  for (const auto& file : fields_of(files))
-    listing.files.push_back(
-        {std::string(file.key()), number_of(files, file.key())});
-  return listing;
+  return backup_listing{
+      decode_backup_location(*document),
+      decode_backup_location(member_of(*document, "Fallback"))};
 }
 
 std::string render_backup_list(const std::vector<server_backups>& servers,
                                const backup_label& running) {
   boost::json::array errors;
   std::vector<stored_file> files;
-  std::map<std::string, std::vector<const server_backups*>> holders;
+  std::map<std::string, std::string> paths; // by file name, like `holders`
+  std::map<std::string, boost::json::array> holders;
   for (const auto& source : servers) {
     if (!source.listing) {
       errors.push_back({{"Server", source.server},
                         {"Error", source.listing.failure().text}});
       continue;
     }
-    for (const auto& file : source.listing->files) {
-      if (holders[file.name].empty())
-        files.push_back(file);
-      holders[file.name].push_back(&source);
-    }
+    for (const auto* location :
+         {&source.listing->current, &source.listing->fallback})
+      for (const auto& file : location->files) {
+        if (paths.try_emplace(file.name, location->path).second)
+          files.push_back(file);
+        auto& names = holders[file.name];
+        if (!source.server.empty() &&
+            (names.empty() || names.back().get_string() != source.server))
+          names.emplace_back(source.server);
+      }
   }
   auto backups = find_backups(files);
   auto verdicts = needs_new_join(backups, running);
   boost::json::array rows;
   for (const auto& [created_at, bytes, label, key] : backups) {
     auto name = backup_name(created_at);
-    boost::json::array names;
-    for (const auto* holder : holders[name])
-      if (!holder->server.empty())
-        names.emplace_back(holder->server);
     const auto& needs_join = verdicts[rows.size()];
-    rows.push_back(
-        {{"Name", name},
-         {"Time", format_time(created_at / std::nano::den)},
-         {"Size", bytes},
-         {"Location", file_location(holders[name][0]->listing->path, name)},
-         {"Servers", std::move(names)},
-         {"Cluster", label.cluster},
-         {"Key", key},
-         {"NeedsJoin",
-          needs_join ? boost::json::value(*needs_join) : nullptr}});
+    rows.push_back({{"Name", name},
+                    {"Time", format_time(created_at / std::nano::den)},
+                    {"Size", bytes},
+                    {"Location", file_location(paths[name], name)},
+                    {"Servers", std::move(holders[name])},
+                    {"Cluster", label.cluster},
+                    {"Key", key},
+                    {"NeedsJoin",
+                     needs_join ? boost::json::value(*needs_join) : nullptr}});
   }
   return serialize(boost::json::object{{"Cluster", running.cluster},
                                        {"Backups", std::move(rows)},

@@ -6,10 +6,15 @@
 
 namespace praetor::http::cloud {
 
-/// What one server finds in its `snapshot.path`.
-struct backup_listing {
+struct backup_location {
   std::string path; // empty: the server saves no backups
   std::vector<stored_file> files;
+};
+
+/// What one server finds.
+struct backup_listing {
+  backup_location current;
+  backup_location fallback = {}; // its own, if the cluster has another
 };
 
 /// Omits the files that are neither backups nor their labels.

@@ -133,29 +133,17 @@ result<external_request> s3_bucket::prepare(const operation& call) {
     request.timeout = s3_transfer_timeout;
   if (!call.range.empty())
     request.headers["range"] = call.range;
-  if (!call.sse.empty())
-    request.headers["x-amz-server-side-encryption"] = call.sse;
-  if (call.creates_object && !location_.sse_kms_key_id.empty())
+  if (!call.sse.algorithm.empty())
+    request.headers["x-amz-server-side-encryption"] = call.sse.algorithm;
+  if (!call.sse.key.empty())
     request.headers["x-amz-server-side-encryption-aws-kms-key-id"] =
-        location_.sse_kms_key_id;
+        call.sse.key;
   if (request.method == "PUT")
     add_content_md5(request);
   request.headers["x-amz-content-sha256"] = sha256(call.body);
   if (auto ok = sign_aws_request(request, *account_, "s3", now); !ok)
     return ok.failure();
   return request;
-}
-
-// A policy that demands server-side encryption does not say which. But missing
-// access to the bucket's own KMS key must not select a weaker one.
-bool s3_bucket::try_encryption(operation& call,
-                               const client::response& response) const {
-  if (!call.creates_object || !location_.sse.empty() || call.sse == "aws:kms" ||
-      xml_text(response.body, "/Error/Code") != "AccessDenied" ||
-      response.body.find("kms:") != std::string::npos)
-    return false;
-  call.sse = call.sse.empty() ? "AES256" : "aws:kms";
-  return true;
 }
 
 // Returns false if another attempt would fail in the same way.
@@ -190,23 +178,24 @@ error s3_bucket::describe(const operation& call,
             format_time(io_.unix_seconds()) + ", and the bucket's " +
             response.headers["date"];
   cause = cause.substr(0, quoted_bytes_max);
-  if (code == "AccessDenied" && call.creates_object &&
-      location_.sse_kms_key_id.empty())
+  const bool is_denied_upload = code == "AccessDenied" && call.creates_object;
+  if (is_denied_upload && call.sse.key.empty())
     cause += " (if the bucket demands server-side encryption with a certain "
              "key, add sse_kms_key_id to the URL)";
   // Services differ in their status for a locked object.
   const bool is_refused = std::string_view(call.method) == "DELETE" &&
                           response.status / 100 == 4 && response.status != 429;
-  const auto kind = is_refused ? errc::denied : errc::io;
+  // Missing access to the bucket's KMS key must not select a weaker one.
+  const bool may_need_encryption =
+      is_denied_upload && response.body.find("kms:") == std::string::npos;
+  const auto kind = is_refused || may_need_encryption ? errc::denied : errc::io;
   return fail(response.status == 404 ? errc::not_found : kind,
               printable(call.method + (" s3://" + location_.bucket) + "/" +
                         location_.prefix + call.name + ": status " +
                         std::to_string(response.status) + ": " + cause));
 }
 
-result<client::response> s3_bucket::send(operation call) {
-  if (call.creates_object)
-    call.sse = location_.sse;
+result<client::response> s3_bucket::send(const operation& call) {
   span delay = std::chrono::milliseconds(250);
   for (int attempt = 1;; ++attempt, delay *= 3) {
     auto request = prepare(call);
@@ -220,15 +209,44 @@ result<client::response> s3_bucket::send(operation call) {
         (call.expected.empty() ||
          !xml_texts(response->body, call.expected).empty()))
       return response;
-    if (response && attempt < s3_attempts_max &&
-        try_encryption(call, *response))
-      continue;
     const bool may_retry = response ? prepare_retry(*response)
                                     : response.failure().code == errc::io;
     if (!may_retry || attempt == s3_attempts_max)
       return response ? describe(call, *response) : response.failure();
     pause_(delay);
   }
+}
+
+// A header replaces the bucket's default, so it has to repeat the default key.
+std::vector<s3_bucket::encryption> s3_bucket::find_encryptions() {
+  const auto found = send({.query = {{"encryption", ""}}});
+  const auto xml = found ? found->body : "";
+  const encryption own{xml_text(xml, "/SSEAlgorithm"),
+                       xml_unescaped(xml_text(xml, "/KMSMasterKeyID"))};
+  if (own.algorithm.starts_with("aws:kms") && own.key == printable(own.key) &&
+      consists_of(own.algorithm, ":"))
+    return {own};
+  const bool is_guess = own.algorithm.empty();
+  return {{"AES256", "", is_guess}, {"aws:kms", "", is_guess}};
+}
+
+// A policy that demands server-side encryption does not say which.
+result<client::response> s3_bucket::create(operation call) {
+  call.creates_object = true;
+  call.sse = {location_.sse, location_.sse_kms_key_id};
+  auto response = send(call);
+  auto is_denied = [&] {
+    return !response && response.failure().code == errc::denied;
+  };
+  if (is_denied() && location_.sse.empty())
+    for (const auto& candidate : find_encryptions())
+      if (is_denied()) {
+        call.sse = candidate;
+        response = send(call);
+      }
+  if (response)
+    guessed_encryption_ = call.sse.is_guess ? call.sse.algorithm : "";
+  return is_denied() ? fail(errc::io, response.failure().text) : response;
 }
 
 result<std::vector<stored_file>> s3_bucket::list() {
@@ -300,17 +318,14 @@ status s3_bucket::write(const std::string& name, const chunk_source& next) {
   if (!first)
     return first.failure();
   if (first->size() < s3_part_bytes) {
-    auto sent = send({.method = "PUT",
-                      .name = name,
-                      .body = *std::move(first),
-                      .creates_object = true});
+    auto sent =
+        create({.method = "PUT", .name = name, .body = *std::move(first)});
     return sent ? status() : sent.failure();
   }
-  auto begun = send({.method = "POST",
-                     .name = name,
-                     .query = {{"uploads", ""}},
-                     .expected = "/InitiateMultipartUploadResult/UploadId",
-                     .creates_object = true});
+  auto begun = create({.method = "POST",
+                       .name = name,
+                       .query = {{"uploads", ""}},
+                       .expected = "/InitiateMultipartUploadResult/UploadId"});
   if (!begun)
     return begun.failure();
   auto upload = xml_unescaped(xml_text(begun->body, "/UploadId"));

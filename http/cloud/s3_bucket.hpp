@@ -28,8 +28,16 @@ public:
   /// The object appears completely or not at all.
   status write(const std::string& name, const chunk_source& next);
   status remove(const std::string& name);
+  /// The algorithm of the last upload, if it may differ from the bucket's
+  /// default because that could not be read.
+  const std::string& guessed_encryption() const { return guessed_encryption_; }
 
 private:
+  struct encryption {
+    std::string algorithm = {};
+    std::string key = {};
+    bool is_guess = false;
+  };
   struct operation {
     const char* method = "GET";
     std::string name = {}; // empty: the bucket itself
@@ -40,13 +48,14 @@ private:
     /// it fails.
     std::string_view expected = {};
     bool creates_object = false;
-    std::string sse = {};
+    encryption sse = {};
   };
 
   result<std::string> url_of(const operation& call) const;
   result<external_request> prepare(const operation& call);
-  result<client::response> send(operation call);
-  bool try_encryption(operation& call, const client::response& response) const;
+  result<client::response> send(const operation& call);
+  std::vector<encryption> find_encryptions();
+  result<client::response> create(operation call);
   bool prepare_retry(client::response& response);
   error describe(const operation& call, client::response& response) const;
   status upload_parts(const std::string& name, const std::string& upload,
@@ -58,6 +67,7 @@ private:
   std::optional<aws_account> account_;
   std::int64_t account_time_ = 0;
   bool is_region_guessed_ = false;
+  std::string guessed_encryption_;
 };
 
 } // namespace praetor::http::cloud

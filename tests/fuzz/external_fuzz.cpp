@@ -46,9 +46,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   };
   cloud::s3_bucket bucket(*cloud::parse_s3_url("s3://abc"), io, [](auto) {});
   if (auto files = bucket.list())
-    (void)cloud::encode_backup_listing({setting, *files});
+    (void)cloud::encode_backup_listing({{setting, *files}});
   if (auto listing = cloud::decode_backup_listing(rest)) {
-    const praetor::backup_inventory inventory(listing->files);
+    const praetor::backup_inventory inventory(listing->current.files);
     (void)inventory.describe_others(inventory.writer_of({{"a", "b"}}), setting);
   }
   (void)cloud::render_backup_list({{"", cloud::decode_backup_listing(rest)}},

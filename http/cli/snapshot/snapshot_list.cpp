@@ -28,7 +28,7 @@ result<boost::json::value> list_backups_at(call& c, const std::string& path) {
              format_time(backups.front().created_at / std::nano::den) +
              ", most recently " + backup_name(backups.back().created_at));
   return parse_json_document(cloud::render_backup_list(
-      {{"", cloud::backup_listing{path, *files}}}, {}));
+      {{"", cloud::backup_listing{{path, *files}}}}, {}));
 }
 
 std::string backup_table(const boost::json::value& list) {

@@ -170,16 +170,36 @@ TEST_CASE_FIXTURE(scripted_s3, "the region defaults to that of the instance") {
 
 TEST_CASE_FIXTURE(scripted_s3, "a denied upload tries server-side encryption") {
   const std::string header = "x-amz-server-side-encryption";
-  for (int i = 0; i < 3; ++i)
+  for (int i = 0; i < 4; ++i)
     reject(403, "AccessDenied");
   CHECK(upload(1).failure().text.ends_with("add sse_kms_key_id to the URL)"));
-  CHECK(requests[1].headers[header] == "AES256");
-  CHECK(requests[2].headers[header] == "aws:kms");
+  CHECK(requests[2].headers[header] == "AES256");
+  CHECK(requests[3].headers[header] == "aws:kms");
   respond(
       403,
       "<Error><Code>AccessDenied</Code><Message>kms:Decrypt</Message></Error>");
   CHECK(!upload(1));
-  CHECK(requests.size() == 4);
+  CHECK(requests.size() == 5);
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "demanded encryption keeps the bucket's key") {
+  const std::string header = "x-amz-server-side-encryption";
+  auto bucket = open();
+  auto write = [&] { return bucket.write("f", [] { return std::string(); }); };
+  reject(403, "AccessDenied");
+  respond(200, "<Rule><SSEAlgorithm>aws:kms</SSEAlgorithm>"
+               "<KMSMasterKeyID>alias/own</KMSMasterKeyID></Rule>");
+  respond(200);
+  REQUIRE(write());
+  CHECK(requests[1].url.ends_with("/?encryption="));
+  CHECK(requests[2].headers[header] == "aws:kms");
+  CHECK(requests[2].headers[header + "-aws-kms-key-id"] == "alias/own");
+  CHECK(bucket.guessed_encryption().empty());
+  reject(403, "AccessDenied");
+  reject(403, "AccessDenied");
+  respond(200);
+  REQUIRE(write());
+  CHECK(bucket.guessed_encryption() == "AES256");
 }
 
 TEST_CASE_FIXTURE(scripted_s3,
