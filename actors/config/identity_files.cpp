@@ -62,4 +62,16 @@ result<std::string> ensure_host_credential(const std::string& data_dir) {
   return to_hex(*secret);
 }
 
+bool is_host_unknown(const std::string& data_dir) {
+  return read_host_file(data_dir, "unknown").has_value();
+}
+
+status set_host_unknown(const std::string& data_dir, bool is_unknown) {
+  if (is_unknown)
+    return write_host_file(data_dir, "unknown", "");
+  return is_host_unknown(data_dir)
+             ? storage::posix_disk().remove(data_dir + "/cluster/unknown")
+             : status();
+}
+
 } // namespace praetor::actors

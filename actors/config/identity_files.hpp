@@ -16,4 +16,8 @@ result<std::string> load_host_credential(const std::string& data_dir);
 /// Creates the credential if there is none.
 result<std::string> ensure_host_credential(const std::string& data_dir);
 
+/// Whether the servers had no record of this host when it last reached one.
+bool is_host_unknown(const std::string& data_dir);
+status set_host_unknown(const std::string& data_dir, bool is_unknown);
+
 } // namespace praetor::actors

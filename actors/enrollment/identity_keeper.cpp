@@ -9,6 +9,7 @@
 #include "actors/enrollment/renewal.hpp"
 #include "actors/gossip/auto_join.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/runtime/caf/error_text.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/cloud/discover.hpp"
@@ -29,13 +30,21 @@ constexpr job_kind identity_job{
         "Check that the host reaches a server's RPC port, and that "
         "'praetor cluster status' lists it. If the servers have lost their "
         "data, restore a backup. If they were moved or restored, "
-        "repeat 'praetor cluster join' with a new token."};
+        "repeat 'praetor cluster join' with a valid token."};
 
 constexpr job_kind revoked_job{
     .name = "revoked",
     .problem = "The servers reject the enrollment",
     .advice = "Stop this agent, or enroll the host again. For a join token, "
               "run on a server: praetor cluster token create -role=ROLE",
+    .level = health::severity::error,
+    .grace = {}};
+
+constexpr job_kind unknown_host_job{
+    .name = "enrollment-unknown",
+    .problem = "The servers have no record of the enrollment",
+    .advice = "It may be newer than a restored backup. Repeat 'praetor cluster "
+              "join' there, with the same token if that is still valid.",
     .level = health::severity::error,
     .grace = {}};
 
@@ -204,6 +213,14 @@ status accept_identity(identity_keeper_state& state, const remote_reply& reply,
   auto received = reply.failure.code == errc::ok
                       ? model::decode_host_identity(reply.body)
                       : reply.failure;
+  if (!state.own_server &&
+      (received || received.failure().code == errc::not_found)) {
+    auto& jobs = state.shared->jobs;
+    jobs.set_problem(unknown_host_job, received ? "" : received.failure().text);
+    jobs.report(data_dir_job,
+                set_host_unknown(state.config->data_dir, !received),
+                "enrollment");
+  }
   if (auto ok = state.core.accept(state.attempt, received,
                                   reply.status == outdated_identity_status);
       !ok)

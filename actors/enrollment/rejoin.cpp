@@ -40,6 +40,18 @@ status check_same_cluster(const model::host_identity& identity,
   return {};
 }
 
+result<model::host_identity> enroll_again(const model::host_identity& saved,
+                                          const std::string& token_id,
+                                          const rejoin_calls& calls) {
+  auto joined = calls.enroll();
+  if (joined) {
+    joined->host.join_token_id = token_id;
+    joined->token_addresses = saved.token_addresses;
+    add_revoked_servers(*joined, saved.revoked_servers);
+  }
+  return joined;
+}
+
 } // namespace
 
 result<model::host_identity> rejoin_cluster(model::host_identity identity,
@@ -74,13 +86,22 @@ result<model::host_identity> rejoin_cluster(model::host_identity identity,
   // The host must also start while the servers are down.
   if (is_trusted && code != errc::not_found)
     return identity;
-  auto joined = calls.enroll();
-  if (joined) {
-    joined->host.join_token_id = token_id;
-    joined->token_addresses = identity.token_addresses;
-    add_revoked_servers(*joined, identity.revoked_servers);
-  }
-  return joined;
+  return enroll_again(identity, token_id, calls);
+}
+
+result<model::host_identity> rejoin_as_unknown(model::host_identity identity,
+                                               const std::string& credential,
+                                               const rejoin_calls& calls) {
+  model::host_request request;
+  request.credential = credential;
+  auto reply = calls.query(request);
+  if (reply || reply.failure().code != errc::not_found)
+    return identity;
+  auto joined = enroll_again(identity, identity.host.join_token_id, calls);
+  // A host whose token has expired still starts with its saved answers.
+  if (joined || joined.failure().cause == error_cause::data_dir_in_use)
+    return joined;
+  return identity;
 }
 
 } // namespace praetor::actors

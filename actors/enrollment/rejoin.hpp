@@ -25,4 +25,11 @@ result<model::host_identity> rejoin_cluster(model::host_identity identity,
                                             const model::join_token& token,
                                             const rejoin_calls& calls);
 
+/// For the token with which a client agent has joined, after the servers were
+/// restored from an earlier backup. `calls` must verify a CA that the host
+/// trusts, because a revoked server may have the root of a generated token.
+result<model::host_identity> rejoin_as_unknown(model::host_identity identity,
+                                               const std::string& credential,
+                                               const rejoin_calls& calls);
+
 } // namespace praetor::actors

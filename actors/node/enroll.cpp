@@ -299,9 +299,9 @@ identity_result query_token_servers(join_attempts& attempts,
 }
 
 // The agent may still be running, which matters only if the identity changes.
-status repeat_enrollment(const agent_config& config,
-                         const model::join_token& token, agent_events& events,
-                         span timeout, const model::host_identity& saved) {
+status repeat_enrollment(const agent_config& config, model::join_token token,
+                         agent_events& events, span timeout,
+                         const model::host_identity& saved) {
   auto credential = load_host_credential(config.data_dir);
   if (!credential)
     return credential.failure();
@@ -310,17 +310,28 @@ status repeat_enrollment(const agent_config& config,
     return fail(lock.failure().code, lock.failure().text,
                 error_cause::data_dir_in_use);
   };
+  // Servers that are down must not delay the start of a stopped agent.
+  const bool may_be_unknown =
+      http::join_token_id(token.secret) == saved.host.join_token_id &&
+      saved.host.role == model::host_role::client &&
+      (!lock || is_host_unknown(config.data_dir));
+  if (may_be_unknown)
+    token.ca_pin = saved.trust.authorities.front().pin;
   auto rejoin = [&](join_attempts& attempts) {
     rejoin_calls calls;
     calls.query = std::bind_front(query_token_servers, std::ref(attempts));
     calls.enroll = [&]() -> identity_result {
+      if (!lock && may_be_unknown) // for the next call, after the agent's stop
+        if (auto ok = set_host_unknown(config.data_dir, true); !ok)
+          return ok.failure();
       if (!lock)
         return not_locked();
       auto request = make_host_request(config, *credential);
       request.node = saved.host.node;
       return request_identity(config, token, attempts, timeout, request);
     };
-    return rejoin_cluster(saved, *credential, token, calls);
+    return may_be_unknown ? rejoin_as_unknown(saved, *credential, calls)
+                          : rejoin_cluster(saved, *credential, token, calls);
   };
   auto identity = call_token_servers(config, token, events, rejoin);
   if (!identity)

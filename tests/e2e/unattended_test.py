@@ -87,11 +87,25 @@ def restore(binary):
     web = Host(binary, "web", token=generate(binary, [server]))
     server.start().until_writable(web.start())
     backup = server.admin("GET", "/v1/snapshot").ok().body
+    late = Host(binary, "late", token=web.token).start()
+    server.until_writable(late)
     server = rebuild(server, "server").start()
     server.new_token()
     server.admin("PUT", "/v1/snapshot", backup).ok()
     server.until_writable(web)
     server.until_writable(Host(binary, "new", token=web.token).start())
+    mark = late.data_dir / "cluster/unknown"
+    until("the servers' response", mark.exists, 60)
+    until(
+        "a finding",
+        lambda: "enrollment-unknown" in late.as_owner("doctor").out,
+        60,
+    )
+    mark.unlink()  # as on a host that has only just booted
+    contains(run(*late.command()).err, "another")
+    late.stop()
+    server.until_writable(late.start())
+    until("the end of the mark", lambda: not mark.exists())
 
 
 @test("generated tokens are private, and are never overwritten")

@@ -241,9 +241,11 @@ void health_monitor::collect_problems() {
   }
   std::ranges::move(requests_.problems(context_->node_name(), now),
                     std::back_inserter(found));
-  if (std::ranges::count(found, "revoked", &health::agent_problem::check) > 0)
-    std::erase_if(found,
-                  [](const auto& other) { return other.check != "revoked"; });
+  // These cause the host's other problems, whose advice would mislead.
+  for (const std::string_view cause : {"revoked", "enrollment-unknown"})
+    if (std::ranges::count(found, cause, &health::agent_problem::check) > 0)
+      std::erase_if(found,
+                    [&](const auto& other) { return other.check != cause; });
   for (auto& problem : found)
     fit_advice(problem, is_enrolled() ? health::host_setup::enrolled
                                       : health::host_setup::manual);
