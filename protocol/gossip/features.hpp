@@ -56,10 +56,14 @@ inline constexpr std::array features = {
             "ephemeral join tokens, and reusing the names of lost hosts"},
     feature{"program-templates", "ft_pg", "program_templates_since",
             "the ACL templates builtin/application, builtin/discovery and "
-            "builtin/registrar"},
+            "builtin/registrar, and atomic restores of policies and roles"},
     feature{"backup-policy", "ft_bp", "backup_policy_since",
             "one location, schedule and key for the backups of all servers"},
 };
+
+constexpr const char* tag_of_feature(feature_id id) {
+  return features.at(static_cast<std::size_t>(id)).tag;
+}
 
 /// The value of a server that never ran an earlier release.
 inline constexpr std::int64_t known_ever = 1;

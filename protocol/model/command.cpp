@@ -179,7 +179,7 @@ void fields(Archive& a, T& x) {
 
 template <class Archive, is_a<acl_change> T>
 void fields(Archive& a, T& x) {
-  auto& [what] = x;
+  auto& [what, cas] = x; // see `extended_fields`
   variant_fields(a, what);
 }
 
@@ -209,6 +209,8 @@ bool is_extended(const command& what) {
     return has_limit(*key) || key->verb == kv_verb::renew;
   if (auto* session = std::get_if<session_create>(&what))
     return has_limit(*session);
+  if (const auto* change = std::get_if<acl_change>(&what))
+    return change->cas != 0;
   auto* batch = std::get_if<transaction>(&what);
   return batch && !std::ranges::all_of(batch->operations, [](auto& step) {
            return std::holds_alternative<kv_operation>(step);
@@ -227,6 +229,11 @@ void extended_fields(auto& a, is_a<session_create> auto& x) {
 
 void extended_fields(auto& a, is_a<transaction> auto& x) {
   a.list(x.operations, as_variant);
+}
+
+void extended_fields(auto& a, is_a<acl_change> auto& x) {
+  fields(a, x);
+  in_order(a, x.cas);
 }
 
 // -- the table ----------------------------------------------------------------
@@ -332,6 +339,8 @@ constexpr auto command_table = [] {
                                 rare_request, untimed}),
       tagged<backup_policy_set>(61, {needs<feature_id::backup_policy>, unfenced,
                                      rare_request, untimed}),
+      tagged<acl_change, extended>(
+          62, {acl_gate, change_fence, "acl.apply", change_timer}),
   };
 }();
 

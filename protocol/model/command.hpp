@@ -261,6 +261,9 @@ struct acl_change {
   std::variant<acl_token_put, acl_policy_put, acl_role_put,
                acl_binding_rule_put, acl_auth_method_put, acl_remove, acl_begin>
       what;
+  /// Unless 0, the change is accepted only if its policy or role still has this
+  /// modify index.
+  modify_index cas = 0;
   friend bool operator==(const acl_change&, const acl_change&) = default;
 };
 

@@ -105,6 +105,9 @@ status client_limit_gate(command& /*proposed*/, feature_set enabled) {
 
 status acl_gate(command& proposed, feature_set enabled) {
   auto& change = std::get<acl_change>(proposed);
+  // Only the comparison of the server that planned the change then remains.
+  if (!enabled.allows(feature_id::program_templates))
+    change.cas = 0;
   if (auto ok =
           pass_sign_on_gate(change, enabled.allows(feature_id::single_sign_on));
       !ok)

@@ -20,6 +20,24 @@
 namespace praetor::storage {
 namespace {
 
+// 0 if the policy or role does not exist.
+modify_index modified_of_target(const acl_table& acl,
+                                const model::acl_change& change) {
+  auto index_of = [](const auto& record) -> modify_index {
+    return record ? record->modified : 0;
+  };
+  if (const auto* put = std::get_if<model::acl_policy_put>(&change.what))
+    return index_of(acl.policy(put->policy.id));
+  if (const auto* put = std::get_if<model::acl_role_put>(&change.what))
+    return index_of(acl.role(put->role.id));
+  const auto* removal = std::get_if<model::acl_remove>(&change.what);
+  if (removal == nullptr)
+    return 0;
+  return removal->what == model::acl_remove::kind::role
+             ? index_of(acl.role(removal->id))
+             : index_of(acl.policy(removal->id));
+}
+
 class applier {
 public:
   applier(state& on, modify_index at, model::change_set& changes)
@@ -171,7 +189,9 @@ public:
   }
 
   void operator()(const model::acl_change& command) {
-    if (auto ok = on_.acl.apply(at_, command, changes_); !ok)
+    if (command.cas != 0 && command.cas != modified_of_target(on_.acl, command))
+      out_.accepted = false;
+    else if (auto ok = on_.acl.apply(at_, command, changes_); !ok)
       refuse(ok.failure());
   }
 

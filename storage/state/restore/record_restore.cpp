@@ -127,7 +127,7 @@ private:
     if (current)
       plan_.current = *current;
     if (current && !earlier)
-      plan_.command = acl_removal(kind, current->id);
+      plan_.command = acl_removal(kind, current->id, current->modified);
     if (!earlier)
       return;
     plan_.earlier = *earlier;
@@ -137,13 +137,14 @@ private:
       return;
     earlier->created = earlier->modified = 0;
     earlier->hash = {};
-    plan_.command =
-        model::command(model::acl_change{put(*earlier, current != nullptr)});
+    plan_.command = model::command(model::acl_change{
+        put(*earlier, current != nullptr), current ? current->modified : 0});
   }
 
   static model::command acl_removal(model::acl_remove::kind kind,
-                                    const std::string& id) {
-    return model::acl_change{model::acl_remove{kind, id, "", 0}};
+                                    const std::string& id,
+                                    modify_index cas = 0) {
+    return model::acl_change{model::acl_remove{kind, id, "", 0}, cas};
   }
   static model::command mesh_write(const model::mesh_change& change) {
     return model::mesh_command{model::encode_change(change)};

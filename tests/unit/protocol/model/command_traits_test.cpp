@@ -55,6 +55,7 @@ TEST_CASE(
     "the fence and timer of an ACL or mesh command depend on its change") {
   using kind = acl_remove::kind;
   expect_row(acl_change{acl_policy_put{}}, 20, true, "fsm.acl.policy");
+  expect_row(acl_change{acl_policy_put{}, 7}, 62, true, "fsm.acl.policy");
   expect_row(acl_change{acl_begin{}}, 20, false, "fsm.acl.token");
   expect_row(acl_change{acl_remove{kind::role}}, 20, true, "fsm.acl.role");
   expect_row(acl_change{acl_remove{kind::expired_tokens}}, 20, false,
