@@ -11,7 +11,7 @@ from enrolled import Host
 from faults import enter_own_network
 from isolation import CLONE_NEWNS
 from jwt_issuer import AS_ROOT, ROOT, start_with_acls
-from node import LIBC, Skipped, check, contains, equal, main, test, until
+from node import LIBC, Skipped, check, contains, equal, main, run, test, until
 
 APPLICATION = "-templated-policy=builtin/application"
 SPRING = "Apache-HttpClient/4.5.14"
@@ -60,7 +60,7 @@ def repetition(binary):
         with concurrent.futures.ThreadPoolExecutor() as pool:
             runs = [pool.submit(create, *command) for _ in range(3)]
         contains(create(*command, change).err, "but differs in")
-        equal({run.result().ok().out for run in runs}, {create(*command).out})
+        equal({job.result().ok().out for job in runs}, {create(*command).out})
     contains(create("token", "-policy-name=p").err, "needs -description")
     deleted = json.loads(create(*token).out)["AccessorID"]
     node.http("DELETE", f"/v1/acl/token/{deleted}", None, AS_ROOT).ok()
@@ -164,6 +164,23 @@ def hidden_results(binary):
     jobs = str(client.get(f"/v1/agent/jobs?token={monitor['SecretID']}"))
     contains(jobs, "ACLs hide the keys")
     check("payroll" not in jobs and narrow["AccessorID"] not in jobs, jobs)
+
+
+@test("a server of 0.5.0 learns no key names from a finding", extended=True)
+def older_server_keys(binary, released):
+    if "v0.5.0" not in run(released, "version").out:
+        raise Skipped("only 0.5.0 shows findings without redacting keys")
+    first = Host(released, "s1").start()
+    client = Host(binary, "web1", token=first.new_token()["Token"]).start()
+    first.until_writable(client)
+    first.admin("PUT", "/v1/kv/payroll/a").ok()
+
+    def report():
+        client.http("GET", "/v1/kv/payroll/?keys")
+        return first.admin("GET", "/v1/agent/doctor").text
+
+    until("a finding", lambda: "ACLs hide the keys" in report(), 120, 2)
+    check("payroll" not in report(), "the server has the key's name")
 
 
 @test("a finding has neither a proxy's tags nor an error page")
