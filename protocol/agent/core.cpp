@@ -89,6 +89,38 @@ void core::on_saved(waiter whose, const std::string& fault) {
 
 // -- tokens -------------------------------------------------------------------
 
+void core::set_tokens(tokens now) {
+  tokens_ = std::move(now);
+  if (first_default_token_.empty())
+    first_default_token_ = tokens_.user;
+}
+
+// 0.5.0 saved the default token with a registration that had none. A client may
+// also have sent that token, so it stays for as long as it works.
+void core::drop_former_default(const sent_command& denied) {
+  const auto& former = first_default_token_;
+  if (former.empty() || former == tokens_.user)
+    return;
+  if (auto found = local_.services.find(denied.service);
+      found != local_.services.end() && !found->second.from_files &&
+      found->second.definition.token == former) {
+    found->second.definition.token.clear();
+    keep_service(denied.service);
+    compare();
+  }
+  for (const auto& id : denied.checks) {
+    auto found = local_.checks.find(id);
+    if (found == local_.checks.end() || found->second.from_files)
+      continue;
+    auto definition = found->second.definition.open();
+    if (std::exchange(definition.token, {}) != former)
+      continue;
+    found->second.definition = model::packed_definition(definition);
+    keep_check(id);
+    compare();
+  }
+}
+
 const std::string& core::token_or_default(const std::string& given,
                                           bool from_files) const {
   if (!given.empty())

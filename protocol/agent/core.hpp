@@ -180,7 +180,7 @@ public:
 
   /// The servers have ACLs, even if this agent is not configured with them.
   void expect_access_control() { settings_.has_access_control = true; }
-  void set_tokens(tokens now) { tokens_ = std::move(now); }
+  void set_tokens(tokens now);
   std::string token_of_service(const std::string& id) const;
   /// A check without a token of its own has that of its service.
   std::string token_of_check(const std::string& id) const;
@@ -281,6 +281,7 @@ private:
   void send_check(task work);
   void send_removal(task work);
   bool release_moved_check(const sent_command& denied);
+  void drop_former_default(const sent_command& denied);
   std::uint64_t propose(proposal what, sent_command sent);
   model::catalog_register for_own_node() const;
 
@@ -343,6 +344,7 @@ private:
 
   settings settings_;
   tokens tokens_;
+  std::string first_default_token_;
   model::author client_;
   model::local_state local_;
   prng chance_;

@@ -362,6 +362,7 @@ bool core::release_moved_check(const sent_command& denied) {
 // return when it recovers. The agent's token may report both on its node.
 void core::on_denial(std::uint64_t number) {
   auto& denied = sent_.at(number);
+  drop_former_default(denied);
   if (release_moved_check(denied))
     return;
   for (const auto& id : denied.checks) {

@@ -204,11 +204,23 @@ def removal(binary, home):
 
 @test("a service without a token follows the default token")
 def default_token(binary, home):
-    server, client = secure_pair(binary, home)
+    check_follows_default(*secure_pair(binary, home), sends_token=False)
+
+
+@test("a stored default token gives way to its successor once it is denied")
+def stored_default_token(binary, home):
+    check_follows_default(*secure_pair(binary, home), sends_token=True)
+
+
+def check_follows_default(server, client, sends_token):
     old, new = service_token(server, "web"), service_token(server, "web")
     path = "/v1/agent/token/default"
     client.put(path, {"Token": old["SecretID"]}, headers=ROOT)
-    client.put(REGISTER, {"Name": "web", "Check": {"TTL": "1h"}})
+    client.put(
+        REGISTER,
+        {"Name": "web", "Check": {"TTL": "1h"}},
+        headers={"X-Consul-Token": old["SecretID"]} if sends_token else {},
+    )
     expected = {"service:web": ("web", "critical")}
     until_checks(server, expected)
     server.http(
