@@ -5,7 +5,6 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/grpc/grpc_api.hpp"
 #include "actors/proxies/session.hpp"
-#include "actors/serving/http/bind_order.hpp"
 
 #include <caf/send.hpp>
 
@@ -54,22 +53,12 @@ status proxy_service::open_some(const agent_config& config, bool is_secure) {
   auto accept = std::bind_front(&proxy_service::on_accept, this, is_secure);
   may_listen_ |= config.addresses.listener_templates.contains(
       is_secure ? "addresses.grpc_tls" : "addresses.grpc");
-  for (auto& where : in_bind_order(is_secure ? config.addresses.grpc_tls
-                                             : config.addresses.grpc)) {
-    auto made = where.is_unix_socket
-                    ? io::listener::local(where.host, accept)
-                    : io::listener::tcp(where.host, port, accept);
-    if (!made)
-      return made.failure();
-    listeners_.push_back(*std::move(made));
-    if (where.is_unix_socket)
-      if (auto ok = set_owner(where.host, config.unix_sockets); !ok)
-        return ok;
-    greetings_.push_back(where.is_unix_socket
-                             ? where.host + " network=unix"
-                             : where.host + ":" + std::to_string(port) +
-                                   " network=tcp");
-  }
+  auto opened = open_listeners(is_secure ? config.addresses.grpc_tls
+                                         : config.addresses.grpc,
+                               port, config.unix_sockets, accept, listeners_);
+  if (!opened)
+    return opened.failure();
+  std::ranges::move(*opened, std::back_inserter(greetings_));
   return {};
 }
 

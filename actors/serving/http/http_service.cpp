@@ -62,8 +62,6 @@ bool is_from_own_host(int socket, const std::string& peer) {
           io::address_text(address) == peer);
 }
 
-} // namespace
-
 status set_owner(const std::string& path, const unix_socket_settings& to) {
   auto refuse = [](const std::string& why) {
     return fail(errc::io, "Failed setting up socket: " + why);
@@ -88,6 +86,32 @@ status set_owner(const std::string& path, const unix_socket_settings& to) {
     return refuse("failed setting permissions to " + to.mode + " on \"" + path +
                   "\": " + std::strerror(errno));
   return {};
+}
+
+} // namespace
+
+result<std::vector<std::string>>
+open_listeners(const std::vector<endpoint>& addresses, int port,
+               const unix_socket_settings& owner,
+               const io::listener::accepted& accept,
+               std::vector<std::unique_ptr<io::listener>>& listeners) {
+  std::vector<std::string> descriptions;
+  for (auto& where : in_bind_order(addresses)) {
+    auto made = where.is_unix_socket
+                    ? io::listener::local(where.host, accept)
+                    : io::listener::tcp(where.host, port, accept);
+    if (!made)
+      return made.failure();
+    listeners.push_back(*std::move(made));
+    if (where.is_unix_socket)
+      if (auto ok = set_owner(where.host, owner); !ok)
+        return ok.failure();
+    descriptions.push_back(where.is_unix_socket
+                               ? where.host + " network=unix"
+                               : where.host + ":" + std::to_string(port) +
+                                     " network=tcp");
+  }
+  return descriptions;
 }
 
 status http_service::open(const agent_config& config) {
@@ -118,22 +142,13 @@ status http_service::open_some(const agent_config& config, bool is_secure) {
   auto accept = [this, is_secure](int socket, std::string peer) {
     on_socket(socket, std::move(peer), is_secure);
   };
-  for (auto& where : in_bind_order(addresses)) {
-    auto made = where.is_unix_socket
-                    ? io::listener::local(where.host, accept)
-                    : io::listener::tcp(where.host, port, accept);
-    if (!made)
-      return made.failure();
-    listeners_.push_back(*std::move(made));
-    if (where.is_unix_socket)
-      if (auto ok = set_owner(where.host, config.unix_sockets); !ok)
-        return ok;
-    auto shown = where.is_unix_socket
-                     ? where.host + " network=unix"
-                     : where.host + ":" + std::to_string(port) + " network=tcp";
+  auto opened =
+      open_listeners(addresses, port, config.unix_sockets, accept, listeners_);
+  if (!opened)
+    return opened.failure();
+  for (const auto& shown : *opened)
     greetings_.push_back((is_secure ? "HTTPS" : "HTTP") +
                          (" server: address=" + shown));
-  }
   return {};
 }
 

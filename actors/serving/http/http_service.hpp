@@ -77,7 +77,12 @@ private:
   secure_ptr secure_grpc_;
 };
 
-/// Gives the socket file to whom the settings name.
-status set_owner(const std::string& path, const unix_socket_settings& to);
+/// Adds a listener for each address, and returns their descriptions for the
+/// log.
+result<std::vector<std::string>>
+open_listeners(const std::vector<endpoint>& addresses, int port,
+               const unix_socket_settings& owner,
+               const io::listener::accepted& accept,
+               std::vector<std::unique_ptr<io::listener>>& listeners);
 
 } // namespace praetor::actors

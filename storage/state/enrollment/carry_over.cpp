@@ -60,12 +60,8 @@ void merge_backup_tokens(enrollment_table& table,
     for (const auto& enrolled : hosts->values(""))
       if (const auto token = backup.tokens.get(enrolled->join_token_id);
           token && token->is_revoked &&
-          enrolled->role == model::host_role::client) {
-        auto host = *enrolled;
-        host.revoked_at = std::max(host.enrolled_at, wall_ns{1});
-        host.is_replaced = true;
-        table.put(host);
-      }
+          enrolled->role == model::host_role::client)
+        table.revoke_as_replaced(*enrolled);
 }
 
 void merge_backup(enrollment_table& table, const enrollment_table& backup) {

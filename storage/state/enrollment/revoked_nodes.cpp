@@ -18,10 +18,7 @@ void revoke_lost_servers(state& backup, const state& running) {
     if (saved->role != model::host_role::server || has_namesake ||
         find_host(running, saved->id))
       continue;
-    auto host = *saved;
-    host.revoked_at = std::max(host.enrolled_at, wall_ns{1});
-    host.is_replaced = true;
-    table.put(host);
+    table.revoke_as_replaced(*saved);
   }
   for (const auto& saved : table.tokens.values("")) {
     auto token = *saved;

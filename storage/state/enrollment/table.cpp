@@ -204,6 +204,12 @@ void enrollment_table::put(const model::join_token_record& token) {
   tokens.put(token.id, std::make_shared<const model::join_token_record>(token));
 }
 
+void enrollment_table::revoke_as_replaced(model::host_record host) {
+  host.revoked_at = std::max(host.enrolled_at, wall_ns{1});
+  host.is_replaced = true;
+  put(host);
+}
+
 void enrollment_table::erase_forgotten(const std::string& id) {
   if (auto host = forgotten.get(id)) {
     forgotten_names.erase(model::fold(host->node));

@@ -30,6 +30,8 @@ struct enrollment_table {
   /// Adds or replaces the record in all indexes.
   void put(const model::host_record& host);
   void put(const model::join_token_record& token);
+  /// For a host that the cluster has lost. Its name is free again.
+  void revoke_as_replaced(model::host_record host);
   void erase_forgotten(const std::string& id);
 };
 
