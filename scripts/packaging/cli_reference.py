@@ -3,6 +3,7 @@
 
 With --print after the program, prints the page instead."""
 
+import collections
 import pathlib
 import re
 import sys
@@ -16,6 +17,8 @@ WIDTH = 100
 API_HEADING = "HTTP API Options"
 # A command that accepts every HTTP API option.
 API_COMMAND = ("kv", "get")
+# An option that so many commands have with the same text is described once.
+SHARED_COMMANDS_MIN = 10
 # Text that is already code, or a flag or placeholder that should be.
 CODE = re.compile(r"`[^`]*`|(?<!\S)(?:-+[a-z][\w-]*(?:=\w+)?|@FILE|-(?= for)"
                   r"|\$\{\.\.\.\}|\$SHELL|_[a-z]+|(?:https|unix)://[][A-Z:/]+"
@@ -35,6 +38,7 @@ it exits with 0 on success and 1 on error. `praetor -autocomplete-install`
 enables tab completion in Bash and Zsh."""
 
 Options = dict[str, str]
+HelpTexts = dict[tuple[str, ...], str]
 
 
 def markdown(text: str) -> str:
@@ -94,8 +98,30 @@ def options_of(section: list[list[str]]) -> Options:
 def api_note(own: Options, common: Options) -> str:
     missing = [flag.partition("=")[0] for flag in common if flag not in own]
     exceptions = " except " + markdown(", ".join(missing)) if missing else ""
-    return prose("Accepts the [HTTP API options](#http-api-options)"
-                 f"{exceptions}.")
+    return f"[API options](#http-api-options){exceptions}"
+
+
+def is_option_list(section: list[list[str]]) -> bool:
+    return bool(FLAG.match(section[0][0])) and not is_preformatted(section[0])
+
+
+def help_texts(program: str, path: tuple[str, ...]) -> HelpTexts:
+    """Those of a command and its subcommands, in the order of the page."""
+    texts = {path: ask(program, *path, "-h")}
+    if not path or "\nSubcommands:\n" in texts[path]:
+        for name, _ in listed(texts[path]):
+            texts |= help_texts(program, (*path, name))
+    return texts
+
+
+def shared_options(texts: HelpTexts) -> Options:
+    counts = collections.Counter(
+        option for text in texts.values()
+        for heading, section in sections(text).items()
+        if heading not in (API_HEADING, "Agent Options") and section
+        and is_option_list(section) for option in options_of(section).items())
+    return dict(sorted(option for option, count in counts.items()
+                       if count >= SHARED_COMMANDS_MIN))
 
 
 def agent_note(program: str, help_text: str) -> str:
@@ -107,40 +133,48 @@ def agent_note(program: str, help_text: str) -> str:
                  f"{markdown(', '.join(missing))}.")
 
 
-def describe(program: str, path: tuple[str, ...],
-             common: Options) -> Iterator[str]:
-    """The Markdown blocks of a command and its subcommands."""
-    text = ask(program, *path, "-h")
+def describe(program: str, path: tuple[str, ...], text: str, common: Options,
+             shared: Options) -> Iterator[str]:
+    """The Markdown blocks of a command."""
     yield "#" * (len(path) + 1) + " " + " ".join(path)
     yield code_block([line.removeprefix("Usage: ").strip()
                       for line in paragraphs(text.splitlines())[0]])
+    accepted: list[str] = []
     for heading, section in sections(text).items():
         if heading == API_HEADING:
-            yield api_note(options_of(section), common)
+            accepted.append(api_note(options_of(section), common))
         elif heading == "Agent Options":
             yield agent_note(program, text)
         elif heading == "Subcommands:":
             yield command_table(path, text)
-        elif FLAG.match(section[0][0]) and not is_preformatted(section[0]):
-            yield option_table(options_of(section))
+        elif is_option_list(section):
+            options = options_of(section)
+            own = {flag: about for flag, about in options.items()
+                   if shared.get(flag) != about}
+            accepted[:0] = [f"`{flag.partition('=')[0]}`" for flag in options
+                            if flag not in own and flag != "-h"]
+            yield from [option_table(own)] if own else []
         else:
             yield from [heading] if heading else []
             for lines in section:
                 yield (code_block(lines) if is_preformatted(lines)
                        else prose(markdown(joined(lines))))
-    if "\nSubcommands:\n" in text:
-        for name, _ in listed(text):
-            yield from describe(program, (*path, name), common)
+    if accepted:
+        yield prose(f"Accepts {', '.join(accepted)}.")
 
 
 def page(program: str) -> str:
-    top = ask(program, "-h")
-    common = options_of(sections(ask(program, *API_COMMAND, "-h"))[API_HEADING])
-    blocks = [INTRODUCTION, command_table((), top), "## HTTP API options",
+    texts = help_texts(program, ())
+    top = texts.pop(())
+    common = options_of(sections(texts[API_COMMAND])[API_HEADING])
+    shared = shared_options(texts)
+    blocks = [INTRODUCTION, command_table((), top), "## Shared options",
+              "Every command accepts `-h`, and names the others that it has.",
+              option_table(shared), "## HTTP API options",
               "Commands that send requests to an agent accept these flags.",
               option_table(common)]
-    for name, _ in listed(top):
-        blocks += describe(program, (name,), common)
+    for path, text in texts.items():
+        blocks += describe(program, path, text, common, shared)
     return "\n\n".join(blocks) + "\n"
 
 
