@@ -1,5 +1,5 @@
 project('praetor', 'cpp',
-  version: '0.5.0',
+  version: '0.6.0',
   # The owner's to choose. This is the one place that names it: packages tell
   # what stands here.
   license: 'not chosen yet',
