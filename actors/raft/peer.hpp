@@ -13,6 +13,7 @@
 #include "protocol/raft/server_health.hpp"
 
 #include <deque>
+#include <set>
 
 namespace praetor::actors {
 
@@ -185,6 +186,8 @@ struct raft_peer_state : raft_peer_parts {
   /// The disk is full: this request is made again, and nothing new is taken.
   std::optional<caf::message> refused_save;
   instant refused_due{};
+  /// The follower and the offset of each part of a snapshot that is being read.
+  std::set<std::pair<node_id, std::uint64_t>> snapshot_reads;
   /// The current save has taken longer than `raft::disk_stall_max`.
   bool is_disk_stalled = false;
   instant disk_due{}; // when to look for its room again

@@ -285,10 +285,15 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
     snapshot_if_due(self);
     return;
   }
+  // The core's retries would pile up behind a slow disk.
+  const std::pair<node_id, std::uint64_t> part{message.to, message.offset};
+  if (!state.snapshot_reads.insert(part).second)
+    return;
   request(self, state.snapshots, at::read::value,
           snapshot_place{message.mark.last, message.offset})
       .then(
           [=](const snapshot_piece& piece) {
+            self->state.snapshot_reads.erase(part);
             if (piece.bytes.empty())
               return on_local_snapshot(self, message);
             auto whole = message;
@@ -297,6 +302,7 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
             deliver(self, std::move(whole));
           },
           [=](caf::error& why) {
+            self->state.snapshot_reads.erase(part);
             log::error(
                 "agent.raft: failed to read the snapshot to send to {}: {}",
                 message.to, self->system().render(why));
