@@ -47,8 +47,13 @@ void publish_freshness(raft_peer_state& state) {
   if (core.is_leader() && core.has_committed_in_term())
     state.recency.on_commit(core.commit_index(), core.quorum_contact());
   const auto applied = state.readers->state.newest().shared()->applied;
-  state.readers->raft.set_complete_at(state.recency.complete_at({applied}),
-                                      current_lag_max(core));
+  auto& published = state.readers->raft;
+  auto complete_at = state.recency.complete_at({applied});
+  // Contact with a leader does not make the state of a previous run any newer.
+  if (!complete_at && published.recovered_index() > 0 &&
+      published.had_leader() && !published.has_caught_up())
+    complete_at = instant{} - std::chrono::days(30);
+  published.set_complete_at(complete_at, current_lag_max(core));
 }
 
 void watch_progress(raft_peer_ptr self) {
