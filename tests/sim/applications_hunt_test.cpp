@@ -42,6 +42,31 @@ TEST_CASE("the same invariants hold with five servers") {
   CHECK(sweep(5, 400).answers > 0);
 }
 
+// A sweep of the usual size is unlikely to meet these combinations of faults.
+TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
+  struct rare_run {
+    const char* faults;
+    std::size_t servers;
+    std::uint64_t seed;
+  };
+  for (const auto& [faults, servers, seed] :
+       {rare_run{"an outage during a hold", 3, 7'000'001},
+        rare_run{"a full and slow disk", 3, 7'000'050},
+        rare_run{"a late write in a rebuilt cluster", 3, 7'000'057},
+        rare_run{"a restarted server with a hung disk", 5, 7'000'156},
+        rare_run{"a restore during an agent's start", 3, 7'000'503},
+        rare_run{"a restore without the node", 3, 7'000'673},
+        rare_run{"two restores into new servers", 3, 7'100'313},
+        rare_run{"a snapshot from a slow disk", 3, 7'100'515}}) {
+    auto options = tests::application_runs();
+    options.each.world.nodes = servers;
+    options.first_seed = seed;
+    options.seeds = 1;
+    if (auto failed = hunt(options, [](auto&) {}))
+      FAIL_CHECK(std::string(faults), ": ", failed->why);
+  }
+}
+
 TEST_CASE("without events, no caller has a wrong second") {
   auto options = tests::application_runs().each;
   options.rage = [](world& cluster, storm&) { cluster.heal(); };

@@ -1,5 +1,6 @@
 #include "actors/sim/applications/teams.hpp"
 
+#include "protocol/agent/failure_holds.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <fmt/core.h>
@@ -103,9 +104,16 @@ void teams::probe(std::size_t host, const model::check_definition& check,
     done(running.is_healthy && is_current);
     return;
   }
+  // The agent publishes a failure if the next probe hangs beside a leader.
+  auto is_pending = std::make_shared<bool>(true);
+  site_.cluster.time.after(agent::recheck_patience, [=, this, &running] {
+    if (*is_pending && site_.cluster.leader())
+      running.failed_for_outage = false;
+  });
   send_http(site_.cluster, host,
             {"GET", "/v1/catalog/services", secret_of(account::files), {}, 9s},
-            [this, &running, done](const http_response& response) {
+            [=, this, &running](const http_response& response) {
+              *is_pending = false;
               const bool passes = response.status == 200;
               running.has_always_passed = running.has_always_passed && passes;
               running.failed_for_outage = !passes && !site_.cluster.leader();
