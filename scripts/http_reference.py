@@ -57,8 +57,7 @@ Permission denied: token with AccessorID '5b1f...' lacks permission \
 If the request did not name the resource and the token cannot read it, the body
 has a description instead of the name, such as `on the service of this check`. A
 transaction reports the same text for each denied operation, with status 409. An
-unknown or expired token gets status 403 and `ACL not found`. As in Consul, the
-keyring routes report a missing permission with status 500.
+unknown or expired token gets status 403 and `ACL not found`.
 """
 
 # The sections, and the tags of the OpenAPI document that each contains.

@@ -47,7 +47,8 @@ constexpr agent_flag agent_flag_table[] = {
     {"auto-reload-config", value_type::boolean, "auto_reload_config",
      "Reload the configuration when one of its files changes."},
     {"bind", value_type::string, "bind_addr",
-     "Address to bind for cluster communication. Defaults to 0.0.0.0."},
+     "Address to bind for cluster communication. Defaults to 0.0.0.0, but "
+     "cluster init and join choose an address for the systemd unit."},
     {"bootstrap", value_type::boolean, "bootstrap",
      "Let this server elect itself leader. Set it on at most one server."},
     {"bootstrap-expect", value_type::integer, "bootstrap_expect",

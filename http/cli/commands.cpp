@@ -449,9 +449,8 @@ const command command_table[] = {
      "plan, including any data that would be lost. Pass the directories of all "
      "surviving servers. Nothing is written until you confirm the plan, and no "
      "files are deleted. Every action is logged to recovery.log in each "
-     "directory.\nUse it when too few servers remain to elect a leader, when a "
-     "server fails to start because its files are damaged, or when the "
-     "addresses of all servers have changed.",
+     "directory.\nUse it when too few servers remain to elect a leader, or "
+     "when a server fails to start because its files are damaged.",
      connection::none, recover},
     {"reload", "Reload the agent's configuration", "",
      "Makes the agent reload its configuration files.", connection::agent,
