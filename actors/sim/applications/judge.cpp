@@ -19,7 +19,7 @@ revision_pair later_of(revision_pair first, revision_pair second) {
 judge::host_memory& judge::memory_of(std::size_t host) {
   auto& memory = hosts_[host];
   if (auto era = site_.crashes[host] + site_.past.restores; memory.era != era)
-    memory = {era, {}, {}, {}};
+    memory = {era, {}, {}, {}, {}};
   return memory;
 }
 
@@ -68,7 +68,20 @@ instant judge::admitted_time(const sent_lookup& request,
                   : request.sent;
 }
 
-void judge::check(const sent_lookup& request, const answer& received) {
+// If contact ends just after a change, three addresses from a response without
+// EDNS may be all that a host knows of the new state.
+void judge::admit_sample(lookup& query, const picture& content) {
+  constexpr span refresh_time = 1s;
+  const auto& data = site_.past.data;
+  auto& sample = memory_of(query.host).samples[query.name];
+  if (!query.has_edns && data.at(site_.now() - refresh_time) + 1 < data.size())
+    sample = content;
+  query.has_edns = query.has_edns && content != sample;
+}
+
+void judge::check(sent_lookup request, const answer& received) {
+  if (request.query.kind == endpoint::dns)
+    admit_sample(request.query, received.content);
   const auto& query = request.query;
   const auto& past = site_.past;
   ++site_.report.answers;

@@ -36,7 +36,7 @@ public:
   explicit judge(site& where) : site_(where) {}
 
   sent_lookup begin(const lookup& query);
-  void check(const sent_lookup& request, const answer& received);
+  void check(sent_lookup request, const answer& received);
   /// Checks two answers to one query. Returns false if a program takes the
   /// second for a repetition of the first.
   bool is_news(const lookup& query, const answer& previous,
@@ -50,6 +50,7 @@ private:
     std::map<std::string, std::size_t> data;   // by service or key
     std::map<std::string, std::size_t> rights; // by secret
     std::map<std::string, revision_pair> queries; // by description
+    std::map<std::string, picture> samples;       // by service
   };
 
   host_memory& memory_of(std::size_t host);
@@ -58,6 +59,7 @@ private:
                                        revision_pair oldest) const;
   instant admitted_time(const sent_lookup& request,
                         const answer& received) const;
+  void admit_sample(lookup& query, const picture& content);
   void check_query_order(const sent_lookup& request, const answer& received);
   void blame(const sent_lookup& request, const answer& received,
              revision_pair admitted);
