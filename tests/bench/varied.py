@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Measures praetor beside Consul through a client agent, with random names and
-tokens while the data changes. Requires wrk and dnsperf."""
+tokens while the data changes. The agent's server is first the leader, and then
+a follower. Requires wrk and dnsperf."""
 
 import contextlib
 import itertools
@@ -18,6 +19,10 @@ from versus import (
     http_load,
     start_clusters,
 )
+
+# measuring puts the helpers of the end-to-end tests on the import path.
+# isort: split
+from node import until
 
 TOKENS = 100
 TOKEN_FORMAT = "00000000-0000-4000-8000-%012d"
@@ -62,6 +67,32 @@ def random_requests(method, path_format):
                      f'{{["X-Consul-Token"] = {token}}}, {body})')
 
 
+def uses_leader(agents):
+    """The server of a client agent is the one that its stale reads load."""
+    def cpu_seconds():
+        return {role: agents[role].cpu_seconds()
+                for role in ("leader", "follower", "spare")}
+
+    before = cpu_seconds()
+    for number in range(KEYS):
+        agents["client"].http("GET", f"/v1/kv/app/{number}?stale&raw").ok()
+    used = {role: now - before[role] for role, now in cpu_seconds().items()}
+    return max(used, key=used.get) == "leader"
+
+
+def choose_server(agents, is_leader):
+    """An agent picks a random server when it starts."""
+    def is_chosen():
+        if uses_leader(agents) == is_leader:
+            return True
+        client = agents["client"].restart()
+        until("a read", lambda: client.http(
+            "GET", "/v1/kv/app/0").status == 200, 60)
+        return False
+
+    until("the client agent uses that server", is_chosen, 300)
+
+
 def varied(options):
     sides = start_clusters(*both_binaries(options))
     leaders = {side["client"].address: side["leader"] for side in sides}
@@ -79,11 +110,18 @@ def varied(options):
         return title, "client", during_changes
 
     services = [f"s{random.randrange(KEYS)}" for _ in range(20 * KEYS)]
-    compare(sides, options.rounds, [
+    rows = [
         row("Key read", random_requests("GET", "/v1/kv/app/%d")),
         row("Key write", random_requests("PUT", "/v1/kv/app/%d")),
         row("Health", random_requests("GET", "/v1/health/service/s%d?passing")),
-        row("DNS", lambda address: dns_load(address, services))])
+        row("DNS", lambda address: dns_load(address, services))]
+    for server in "the leader", "a follower":
+        print(f"The client agent's server is {server}:")
+        for each in rows:
+            # Consul's agents change their server every few minutes.
+            for agents in sides:
+                choose_server(agents, server == "the leader")
+            compare(sides, options.rounds, [each], has_heading=each is rows[0])
 
 
 if __name__ == "__main__":

@@ -115,7 +115,7 @@ def start_cluster(binary, tls, gossip_key):
     for role in "client", "caching-client":
         client = agents[role] = start_agent(
             binary, role, *join, **settings("client", default=APP_TOKEN),
-            dns_config={"use_cache": role == "caching-client"})
+            dns_config={"use_cache": True} if role == "caching-client" else {})
         until("the client has joined", client.is_ready, 60)
         until("DNS answers", lambda client=client: client.dns(
             "web.service.consul").records, 60)
@@ -132,9 +132,10 @@ def measure(agents, role, workload):
     return requests / SECONDS, (cpu_seconds() - before) / requests * 1e6
 
 
-def compare(sides, rounds, rows):
-    print("| Request | Per second | × Consul | CPU µs | Consul's CPU µs |\n"
-          "|---|--:|--:|--:|--:|")
+def compare(sides, rounds, rows, has_heading=True):
+    if has_heading:
+        print("| Request | Per second | × Consul | CPU µs | Consul's CPU µs |\n"
+              "|---|--:|--:|--:|--:|")
     for title, role, workload in rows:
         samples = []
         for _ in range(rounds):
