@@ -26,7 +26,8 @@ constexpr job_kind backup_job{
     .is_leader_only = true};
 constexpr job_kind backup_access_job{
     .name = "backup-access",
-    .problem = "Backups would fail after a change of leader",
+    .problem = "After a change of leader, backups would not reach the "
+               "cluster's location",
     .advice = "Give every server the cluster's key file, and write access to "
               "its directory or bucket. If that key is lost, set a new one on "
               "every server.",
