@@ -112,7 +112,7 @@ void select_backup_path(const backup_settings& own, const std::string& shared,
     return;
   }
   plan.target.path = shared;
-  if (!is_s3_url(own.path) || !is_s3_url(shared))
+  if (is_backup_fallback(own.path, shared))
     plan.fallback = own.path;
 }
 
@@ -131,6 +131,11 @@ std::size_t backups_to_retain(const backup_settings& own,
 }
 
 } // namespace
+
+bool is_backup_fallback(const std::string& own, const std::string& shared) {
+  return !own.empty() && own != shared &&
+         !(is_s3_url(own) && is_s3_url(shared));
+}
 
 backup_plan plan_backups(const std::string& server_id,
                          const backup_settings& own,

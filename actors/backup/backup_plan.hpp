@@ -29,6 +29,10 @@ struct backup_plan {
   std::optional<model::backup_policy> update; // to propose
 };
 
+/// Whether a server saves backups in its `own` location while it cannot write
+/// to the cluster's. A bucket that the cluster left for another may be gone.
+bool is_backup_fallback(const std::string& own, const std::string& shared);
+
 using backup_key_reader =
     std::function<result<http::backup_keys>(const std::string& path)>;
 

@@ -1,6 +1,7 @@
 #include "actors/serving/backup_requests.hpp"
 
 #include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_plan.hpp"
 #include "actors/backup/backup_store.hpp"
 #include "actors/backup/backup_writer.hpp"
 #include "actors/runtime/api_client.hpp"
@@ -9,7 +10,6 @@
 #include "actors/serving/cluster_status.hpp"
 #include "actors/transport/carrier.hpp"
 #include "http/cloud/backup_list.hpp"
-#include "http/cloud/s3_location.hpp"
 #include "http/uri.hpp"
 
 namespace praetor::actors {
@@ -43,14 +43,10 @@ void follow_backup_target(backup_access& access, const backup_target& target) {
         target.path.empty() ? nullptr : open_backup_store(target.path);
 }
 
-// A bucket that the cluster has left for another is no fallback, and may be
-// gone.
 std::unique_ptr<backup_store> open_fallback(const backup_access& access) {
-  using http::cloud::is_s3_url;
-  return access.own_path.empty() || access.own_path == access.settings.path ||
-                 (is_s3_url(access.own_path) && is_s3_url(access.settings.path))
-             ? nullptr
-             : open_backup_store(access.own_path);
+  return is_backup_fallback(access.own_path, access.settings.path)
+             ? open_backup_store(access.own_path)
+             : nullptr;
 }
 
 result<std::string> list_own_backups(backup_access& access) {

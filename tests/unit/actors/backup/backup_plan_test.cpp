@@ -115,6 +115,14 @@ TEST_CASE_FIXTURE(three_servers, "a directory does not displace a bucket") {
   CHECK(plan("c").fallback == "s3://one");
 }
 
+TEST_CASE("a bucket is no fallback for another bucket") {
+  CHECK(is_backup_fallback("/local", "s3://one"));
+  CHECK(is_backup_fallback("s3://one", "/shared"));
+  CHECK_FALSE(is_backup_fallback("s3://one", "s3://two"));
+  CHECK_FALSE(is_backup_fallback("/shared", "/shared"));
+  CHECK_FALSE(is_backup_fallback("", "/shared"));
+}
+
 TEST_CASE_FIXTURE(three_servers, "no leader saves without the cluster's key") {
   set_path("a", "s3://one");
   set_keys("b", {"one"});
