@@ -40,6 +40,12 @@ status check_same_cluster(const model::host_identity& identity,
   return {};
 }
 
+auto query_host(const std::string& credential, const rejoin_calls& calls) {
+  model::host_request request;
+  request.credential = credential;
+  return calls.query(request);
+}
+
 result<model::host_identity> enroll_again(const model::host_identity& saved,
                                           const std::string& token_id,
                                           const rejoin_calls& calls) {
@@ -70,9 +76,7 @@ result<model::host_identity> rejoin_cluster(model::host_identity identity,
     if (auto ok = check_same_cluster(identity, calls); !ok)
       return ok.failure();
   }
-  model::host_request request;
-  request.credential = credential;
-  auto reply = calls.query(request);
+  auto reply = query_host(credential, calls);
   const auto code = reply ? errc::ok : reply.failure().code;
   if (code == errc::denied)
     return reply;
@@ -92,9 +96,7 @@ result<model::host_identity> rejoin_cluster(model::host_identity identity,
 result<model::host_identity> rejoin_as_unknown(model::host_identity identity,
                                                const std::string& credential,
                                                const rejoin_calls& calls) {
-  model::host_request request;
-  request.credential = credential;
-  auto reply = calls.query(request);
+  auto reply = query_host(credential, calls);
   if (reply || reply.failure().code != errc::not_found)
     return identity;
   auto joined = enroll_again(identity, identity.host.join_token_id, calls);
