@@ -53,6 +53,9 @@ inline constexpr span apply_lag_max = std::chrono::seconds(1);
 /// Waiting clients learn that their server is behind after this time. An
 /// ordinary election is over sooner.
 inline constexpr span replica_grace = std::chrono::seconds(2);
+/// Stands for the unknown time at which the state of a previous run was
+/// current. The steady clock may have just started.
+inline constexpr instant before_restart = instant{} - std::chrono::days(30);
 
 class raft_status {
 public:
@@ -128,10 +131,9 @@ public:
   }
   /// When this server's state was last known to be current. That is no later
   /// than its last contact with a leader, or the end of its own latest lease.
-  /// After a restart it is unknown, and the steady clock may have just started.
   instant last_current() const {
     if (recovered_index_ > 0 && !had_leader())
-      return instant{} - std::chrono::days(30);
+      return before_restart;
     instant lease_end(span(last_lease_end_.load(std::memory_order_relaxed)));
     return std::min(std::max(last_contact(), lease_end), complete_at());
   }

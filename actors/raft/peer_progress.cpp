@@ -52,7 +52,7 @@ void publish_freshness(raft_peer_state& state) {
   // Contact with a leader does not make the state of a previous run any newer.
   if (!complete_at && published.recovered_index() > 0 &&
       published.had_leader() && !published.has_caught_up())
-    complete_at = instant{} - std::chrono::days(30);
+    complete_at = before_restart;
   published.set_complete_at(complete_at, current_lag_max(core));
 }
 
