@@ -63,6 +63,13 @@ std::optional<cluster_history> read_history(byte_reader& input) {
   return input.failed() ? std::nullopt : std::optional(std::move(history));
 }
 
+bool cluster_memory::is_restored_elsewhere(const cluster_history& seen) const {
+  constexpr auto identity = &cluster_history::server::identity;
+  return seen.is_restored && !known_.servers.empty() &&
+         std::ranges::find_first_of(seen.servers, known_.servers, {}, identity,
+                                    identity) == seen.servers.end();
+}
+
 cluster_verdict cluster_memory::observe(const cluster_history& seen) {
   // The contradiction disappears when the new cluster overtakes the known one.
   const bool was_rejected = rejected_ && !seen.is_restored &&

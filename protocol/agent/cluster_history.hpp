@@ -50,6 +50,10 @@ public:
   /// confirmed that it is current.
   cluster_verdict observe(const cluster_history& seen);
 
+  /// Whether `seen` is a restore into new servers. Their log may have passed
+  /// the known index by chance, so the indexes of both cannot be compared.
+  bool is_restored_elsewhere(const cluster_history& seen) const;
+
   const cluster_history& known() const { return known_; }
   /// Whether a server must show its history before it gets requests.
   bool needs_proof() const { return rejects_others_ && known_.applied > 0; }

@@ -32,12 +32,7 @@ bool accepts_cluster(server_client_state& state,
   auto& cluster = state.outage.cluster;
   const auto known_index = cluster.known().applied;
   const bool was_open = cluster.has_open_change();
-  // The log of other servers may have passed the known index by chance.
-  const auto& known = cluster.known().servers;
-  constexpr auto identity = &agent::cluster_history::server::identity;
-  if (seen.is_restored && !known.empty() &&
-      std::ranges::find_first_of(seen.servers, known, {}, identity, identity) ==
-          seen.servers.end())
+  if (cluster.is_restored_elsewhere(seen))
     state.store->forget_indexes();
   const auto verdict = cluster.observe(seen);
   const bool is_rejected = verdict == agent::cluster_verdict::rejected;

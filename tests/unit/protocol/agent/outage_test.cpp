@@ -30,6 +30,17 @@ TEST_CASE("only a contradiction makes a cluster another one") {
             .observe(original()) == replaced);
 }
 
+TEST_CASE("a restore is elsewhere only if every server is new") {
+  const cluster_memory memory(original(), false);
+  cluster_history seen{.applied = 900, .servers = {{3, 800}}};
+  CHECK(!memory.is_restored_elsewhere(seen));
+  seen.is_restored = true;
+  CHECK(memory.is_restored_elsewhere(seen));
+  CHECK(!cluster_memory().is_restored_elsewhere(seen));
+  seen.servers.push_back({2, 801});
+  CHECK(!memory.is_restored_elsewhere(seen));
+}
+
 TEST_CASE("a rejected cluster stays so when it overtakes the known one") {
   cluster_memory memory(original(), true);
   cluster_history empty{.applied = 9, .servers = {{1, 5}}};
