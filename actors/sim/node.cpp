@@ -182,6 +182,7 @@ void node::crash(storage::simulated_disk::crash_options how) {
 
 void node::lose_disk(node_id next) {
   PRAETOR_ASSERT(!is_up());
+  disk.mend(); // a pending fault would keep a file
   for (auto& path : disk.paths())
     (void)disk.remove(path);
   storage::simulated_disk::crash_options how;
