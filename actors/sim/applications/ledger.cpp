@@ -3,6 +3,7 @@
 #include "storage/state/discovery/floors.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
+#include "storage/state/quota/growth.hpp"
 
 namespace praetor::actors::sim::apps {
 namespace {
@@ -118,6 +119,7 @@ bool ledger::record(instant now, const storage::state& state) {
       std::exchange(restored_, state.restored) != state.restored || is_new_log;
   restores += is_restored ? 1 : 0;
   commit_times_.push_back(now);
+  stored_bytes = state_memory(state);
   key_writes_.insert({state.restored, state.acl.changed(), kv_changed(state)});
   catalog_writes_.insert(
       {state.restored, state.acl.changed(), state.catalog.nodes_changed(),

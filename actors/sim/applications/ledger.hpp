@@ -51,6 +51,7 @@ public:
   revisions<stored_settings> settings;
   std::size_t restores = 0;    // also counts the losses of all servers
   modify_index lost_index = 0; // the highest one of servers that were lost
+  std::uint64_t stored_bytes = 0;
 
   /// Call this for each entry. Returns whether `data` has a new revision.
   bool record(instant now, const storage::state& state);

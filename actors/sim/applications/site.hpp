@@ -14,6 +14,8 @@ namespace praetor::actors::sim::apps {
 
 using namespace std::chrono_literals;
 
+inline constexpr std::uint64_t quota_bytes = 1'500'000;
+
 /// The holder of a series of tokens, which rotations continue.
 enum class account : std::uint8_t {
   frontend,
@@ -47,6 +49,8 @@ struct site {
   std::size_t pick_host(prng& generator) const {
     return pick(generator, model.hosts).first;
   }
+  /// Beside a leak, a service with a tenth of the quota can grow this far.
+  bool has_room() const { return past.stored_bytes < quota_bytes * 102 / 100; }
   /// As a store of secrets would give it: the latest one that exists.
   std::string token_of(account holder) const;
   /// Fails the run.

@@ -222,7 +222,7 @@ void teams::announce(const instance_key& key) {
 // Writes through the same agent show for how long a sync has been possible.
 void teams::expect_sync(const instance_key& key, instant possible_since) {
   const auto& running = site_.model.processes.at(key);
-  if (!running.is_registered ||
+  if (!running.is_registered || !site_.has_room() ||
       !site_.past.rights.latest().contains(running.token) ||
       site_.past.data.latest().instances.contains(key))
     return;

@@ -11,7 +11,6 @@ namespace apps {
 namespace {
 
 constexpr span sample_interval = 250ms;
-constexpr std::uint64_t quota_bytes = 1'500'000;
 
 // Members reconnect within 30 s, a cached denial lasts as long, anti-entropy
 // runs each minute, and the rarest caller pauses for 25 s.
@@ -87,6 +86,8 @@ void week::parts::converge(span stable_time) {
   auto last_wrong = began;
   span extension{};
   while (where.now() - last_wrong < stable_time && where.cluster.run_for(1s)) {
+    if (!where.has_room())
+      admin.repair();
     const auto findings = compare();
     const auto elapsed = where.now() - began;
     // A watcher whose index is from lost servers waits for its timeout.
