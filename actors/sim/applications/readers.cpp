@@ -157,6 +157,8 @@ void readers::ask(reader& caller) {
 
 void readers::on_answer(reader& caller, std::optional<answer> received) {
   caller.has_error = !received || received->content.is_forbidden;
+  // A saved answer can be older than its trigger, as the manual warns.
+  const bool is_final = !caller.has_error && !received->is_marked_stale;
   if (received) {
     const bool is_news =
         !caller.believed ||
@@ -166,11 +168,12 @@ void readers::on_answer(reader& caller, std::optional<answer> received) {
     if (is_news && caller.dependent != nullptr)
       ask(*caller.dependent);
   }
-  if (caller.kind == style::triggered && !caller.has_error)
+  if (caller.kind == style::triggered && is_final)
     return;
   auto pause = caller.kind == style::poller ? caller.period
-               : caller.has_error           ? random_between(site_.rng, 1s, 3s)
-                                  : random_between(site_.rng, 1ms, 300ms);
+               : caller.has_error || caller.kind == style::triggered
+                   ? random_between(site_.rng, 1s, 3s)
+                   : random_between(site_.rng, 1ms, 300ms);
   site_.cluster.time.after(pause, [this, &caller, attempt = caller.attempt] {
     if (attempt == caller.attempt)
       ask(caller);
