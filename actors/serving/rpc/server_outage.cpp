@@ -75,6 +75,19 @@ void plan_history_check(server_client_ptr self) {
       state.time->remind(self, outage.history_interval, at::renew::value);
 }
 
+// A follower can be current while its reads wait for the leader's read index.
+bool has_stalled_read(const server_client_state& state, const node_id& id) {
+  constexpr span stall_time = std::chrono::seconds(1);
+  for (const auto& [serial, sent] : state.attempts) {
+    if (state.time->now() - sent.sent_at < stall_time)
+      break;
+    if (sent.server == id && sent.request->changes_nothing &&
+        sent.request->expected == server_client_state::pace::quick)
+      return true;
+  }
+  return false;
+}
+
 void note_status(server_client_ptr self, const node_id& id,
                  const server_status& status, instant sent_at) {
   auto& state = self->state;
@@ -83,6 +96,8 @@ void note_status(server_client_ptr self, const node_id& id,
   if (status.is_current && status.level != service_level::none) {
     auto& contact = state.readers->raft;
     contact.set_last_contact(std::max(contact.last_contact(), sent_at));
+    if (has_stalled_read(state, id))
+      state.store->doubt_watches(sent_at);
     if (id == state.selector.chosen() || id == state.polled_server)
       state.store->note_contact(
           sent_at, id == state.polled_server
@@ -303,7 +318,7 @@ void run_selector(server_client_ptr self) {
               "not respond, is behind or has no leader: from={} to={}",
               state.servers.at(former).address, state.chosen().address);
   if (state.store && !output.abandoned.empty())
-    state.store->note_switch(now);
+    state.store->doubt_watches(now);
   leave_servers(self, output);
   discard_if_revoked(self);
   report_outage(self);

@@ -150,8 +150,9 @@ public:
   /// A server was current at `sent_at`. If it holds the poll, its silence means
   /// nothing until `quiet_until`.
   void note_contact(instant sent_at, std::optional<instant> quiet_until);
-  /// The blocking queries are on their way to another server.
-  void note_switch(instant now);
+  /// The silence of the blocking queries proves nothing for a while: they are
+  /// on their way to another server, or their server is not executing reads.
+  void doubt_watches(instant now);
   void set_level(agent::service_level level, instant now);
   agent::service_level level() const;
   /// At the start and after a reload. The token's copies can then be refreshed.

@@ -137,7 +137,11 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   const auto state_index = facts.state_index.value_or(0);
   const auto changed_at = std::min(
       facts.changed_at > 0 ? facts.changed_at : fetched.index, state_index);
-  fetched.rights.generation = grants_.note(*read.token, facts, now);
+  // Without a grant, a reply may be from before a change since its request.
+  fetched.rights.generation =
+      facts.grant || read.generation == read.token->generation
+          ? grants_.note(*read.token, facts, now)
+          : 0;
   if (grants_.has_news())
     wake_by(now);
   fetched.through = std::min(
@@ -371,14 +375,20 @@ void answer_store::note_shown(modify_index index) {
   shown_ = std::max(shown_, index);
 }
 
+// A copy that is behind stays so, because one restore can cause a second reset
+// after clients have seen the restored data.
 void answer_store::reset_indexes() {
+  constexpr modify_index before_reset = 1;
   copies_.each([&](stored_copy& copy) {
     settle(copy);
-    copy.through = copy.changed_at = copy.watched_through = 0;
+    copy.through = is_behind(copy) ? 0 : before_reset;
+    copy.changed_at = copy.watched_through = 0;
     copy.is_outdated = true;
     copy.refreshed_at = instant::min();
+  });
+  copies_.each([&](stored_copy& copy) {
     if (copy.topic)
-      copy.topic->seen = 0;
+      copy.topic->seen = std::min(copy.topic->seen, before_reset);
   });
   shown_ = shown_keys_ = shown_prefixes_ = shown_catalog_ = 0;
   shown_forgotten_ = state_index_ = 0;

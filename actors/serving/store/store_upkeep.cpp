@@ -270,9 +270,9 @@ void answer_store::note_contact(instant sent_at,
   }
 }
 
-void answer_store::note_switch(instant now) {
+void answer_store::doubt_watches(instant now) {
   const std::scoped_lock lock(mutex_);
-  contact_start_ = now;
+  contact_start_ = std::max(contact_start_, now);
 }
 
 void answer_store::set_level(agent::service_level level, instant now) {

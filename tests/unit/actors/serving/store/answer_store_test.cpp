@@ -492,6 +492,22 @@ TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
   CHECK(answers->allows(read, version, {}, now));
   put("/v1/catalog/service/web", "new", 9);
   CHECK_FALSE(answers->allows(read, version, {}, now));
+  answers->forget_indexes();
+  CHECK_FALSE(answers->allows(read, version, {}, now));
+  CHECK(find(web) == "none");
+  CHECK(find("/v1/catalog/service/web?stale") == "new");
+}
+
+TEST_CASE_FIXTURE(host, "a reply without a grant gains no later permissions") {
+  put(web, "instances");
+  const auto read = begin(web);
+  grant = token_grant{8};
+  reply("true", 2);
+  grant.reset();
+  const auto version = answers->complete(read, reply("instances", 2), now)
+                           .value_or(view_snapshot());
+  CHECK_FALSE(answers->allows(read, version, {}, now));
+  CHECK(find(web) == "none");
 }
 
 TEST_CASE_FIXTURE(host, "a file from an old outage denies nothing") {
