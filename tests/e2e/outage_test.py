@@ -229,5 +229,26 @@ def restored(binary, home):
         equal(len(agent.get(DB)), 1)
 
 
+@test("a token that an empty cluster has denied works right after the restore")
+def restored_token(binary, home):
+    acl = ACL | {"token_ttl": "1h"}
+    server = start_server(binary, home, acl=acl)
+    _, owner = new_token(server)
+    for number in range(50):
+        server.put(f"/v1/kv/{number}", headers=AS_ROOT)
+    backup = server.http("GET", "/v1/snapshot", headers=AS_ROOT).body
+    client = start_client(binary, home, server, acl=acl)
+    client.get(DB, headers=AS_ROOT)
+    server.kill()
+    shutil.rmtree(home / "head")
+    server.start()
+    until("an empty result",
+          lambda: client.http("GET", DB, headers=AS_ROOT).text == "[]")
+    client.until_log("different cluster")
+    equal(status(client, "/v1/agent/services", owner), 403)
+    server.put("/v1/snapshot", backup, headers=AS_ROOT)
+    equal(status(client, "/v1/agent/services", owner), 200)
+
+
 if __name__ == "__main__":
     main()

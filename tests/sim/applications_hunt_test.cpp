@@ -57,7 +57,12 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a restore during an agent's start", 3, 7'000'503},
         rare_run{"a restore without the node", 3, 7'000'673},
         rare_run{"two restores into new servers", 3, 7'100'313},
-        rare_run{"a snapshot from a slow disk", 3, 7'100'515}}) {
+        rare_run{"a snapshot from a slow disk", 3, 7'100'515},
+        rare_run{"two resets for one restore", 3, 8'000'363},
+        rare_run{"a reply that a token's change overtakes", 3, 8'000'882},
+        rare_run{"a lost disk with a pending fault", 3, 8'001'183},
+        rare_run{"a follower whose reads are stuck", 3, 8'002'674},
+        rare_run{"denials before a restore", 3, 8'100'430}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

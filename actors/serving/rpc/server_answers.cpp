@@ -95,9 +95,14 @@ void call_through_store(server_client_ptr self, remote_request request,
   PRAETOR_ASSERT(kept && kept->is_internal);
   auto done = [promise = client, &state](const remote_reply& reply,
                                          const view_snapshot* copy) mutable {
-    promise.deliver(copy && reply.facts.is_outage
-                        ? reply_with_copy(*copy, state.time->now())
-                        : reply);
+    auto answer = copy && reply.facts.is_outage
+                      ? reply_with_copy(*copy, state.time->now())
+                      : reply;
+    // A restore may bring the token back at any moment, and the agent does not
+    // cache what has this mark.
+    if (answer.status == 403 && state.outage.cluster.has_open_change())
+      answer.headers.push_back({saved_answer_header, "unlimited"});
+    promise.deliver(std::move(answer));
   };
   auto fetch = std::make_shared<store_fetch>(
       store_fetch{state.store.get(),

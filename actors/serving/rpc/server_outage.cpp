@@ -123,9 +123,13 @@ void verify_cluster(server_client_ptr self, const node_id& id,
   const bool is_unproven = outage.cluster.needs_proof() &&
                            status.level == service_level::stale_reads &&
                            known.applied == known_index;
+  const bool was_open = outage.cluster.has_open_change();
   if (status.history ? !accepts_cluster(state, *status.history)
                      : outage.cluster.is_rejecting() || is_unproven)
     status.level = service_level::none;
+  // Anti-entropy then repeats what the empty cluster has denied.
+  if (was_open && !outage.cluster.has_open_change())
+    notify_listeners(self);
   if (auto server = state.servers.find(id); server != state.servers.end())
     server->second.proven_until = status.level == service_level::none
                                       ? instant{}
