@@ -98,6 +98,8 @@ void core::await_results(waiter whose) {
 void core::save_results() {
   if (results_waiters_ || !std::exchange(has_unsaved_results_, false))
     return;
+  // A restart discards the result of a TTL check that has no expiry time.
+  save_expiries();
   results_waiters_ = std::exchange(next_results_waiters_, {});
   out_.results = results_;
 }

@@ -341,4 +341,20 @@ TEST_CASE("a TTL continues after its check has lost a shared ID") {
   CHECK(host.agent.resume_ttl(copy.id, 1000) == 1s);
 }
 
+TEST_CASE("the first report of a TTL check is saved with its expiry time") {
+  auto chosen = restarted::rules();
+  chosen.keeps_files = true;
+  core agent(chosen);
+  REQUIRE(agent.set_definitions({web({ttl("a"), ttl("b")})}, {}).empty());
+  agent.on_renewal("a", 1000);
+  agent.take_output();
+  agent.on_renewal("b", 1000);
+  agent.on_status("b", "passing", "");
+  const auto out = agent.take_output();
+  REQUIRE(out.results);
+  REQUIRE(out.files.size() == 1);
+  CHECK(std::get<model::kept_expiries>(out.files.front().what)
+            .by_check.contains("b"));
+}
+
 } // namespace praetor::agent::resuming_test
