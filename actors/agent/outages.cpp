@@ -82,13 +82,15 @@ void on_lead(agent_ptr self, bool has_leader) {
 void hold_unlisted_failures(agent_ptr self,
                             const agent::check_lookup& in_catalog) {
   auto& state = self->state;
+  const bool is_recovering =
+      state.holds.is_recovering(state.context->time->now());
   for (const auto& [id, check] : state.local.checks)
     if (has_own_failure(state, check) && !state.core.is_unsynced(check.record))
-      // A restore may list the check before a result from before the agent's
-      // restart arrives.
+      // A restore may list the check before a result from an outage, or from
+      // before the agent's restart, arrives.
       if (auto listed = in_catalog(id);
           listed ? listed->status == model::check_status::passing
-                 : !check.has_result)
+                 : is_recovering || !check.has_result)
         hold_failure(state, check);
   apply_holds(self);
 }

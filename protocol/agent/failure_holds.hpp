@@ -50,6 +50,8 @@ public:
 
   /// Returns whether an outage has ended.
   bool on_leader(bool has_leader, instant now);
+  /// Whether an outage has ended so recently that checks may still fail by it.
+  bool is_recovering(instant now) const { return now < recovered_at_; }
   /// Holds a failure that the catalog lacks, of a probed check.
   void recheck(const std::string& id, instant now);
   /// Holds one of a TTL check, if its next report is due soon.

@@ -62,7 +62,9 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a reply that a token's change overtakes", 3, 8'000'882},
         rare_run{"a lost disk with a pending fault", 3, 8'001'183},
         rare_run{"a follower whose reads are stuck", 3, 8'002'674},
-        rare_run{"denials before a restore", 3, 8'100'430}}) {
+        rare_run{"denials before a restore", 3, 8'100'430},
+        rare_run{"a crash after a first TTL report", 5, 8'300'008},
+        rare_run{"a return during an outage and a restore", 3, 8'300'198}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;
