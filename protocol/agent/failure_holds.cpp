@@ -171,10 +171,16 @@ void failure_holds::on_timer(instant now) {
   timer_ = instant::max();
   for (auto next = holds_.begin(); next != holds_.end();) {
     auto& [id, entry] = *next++;
-    // A probe also hangs in a further outage, of which a client learns late.
-    if (now >= entry.deadline && is_client_ && !outage_start_ &&
-        entry.trusted_from != instant::max() && !entry.has_timed_out) {
+    const bool has_second_chance = now >= entry.deadline && is_client_ &&
+                                   !outage_start_ && !entry.has_timed_out;
+    if (has_second_chance && entry.trusted_from != instant::max()) {
+      // A probe also hangs in a further outage, of which a client learns late.
       test_leader(id, now);
+      entry.has_timed_out = true;
+    } else if (has_second_chance && entry.is_testing_leader &&
+               !heartbeats_.contains(id)) {
+      // What delays the test may also have failed the probe.
+      recheck_until(id, now, now);
       entry.has_timed_out = true;
     } else if (now >= entry.deadline) {
       release(std::string(id));

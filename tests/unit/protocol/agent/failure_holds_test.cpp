@@ -100,6 +100,16 @@ TEST_CASE_FIXTURE(held_check, "only a slow leader causes a second probe") {
   CHECK(rechecks == 1);
 }
 
+TEST_CASE_FIXTURE(held_check, "an unanswered leader test causes one probe") {
+  holds.on_probe("c", {.began = now, .is_worse = true}, now);
+  REQUIRE(is_held());
+  run_timer();
+  REQUIRE(is_held());
+  run_timer();
+  CHECK(!is_held());
+  CHECK(rechecks == 1);
+}
+
 TEST_CASE_FIXTURE(held_check, "a crash does not wait for a leader test") {
   holds.on_probe("c", {.began = now, .is_worse = true, .is_refused = true},
                  now);
