@@ -91,8 +91,8 @@ bool is_replica_hit(const serving_parts& with,
       options.level == http::consistency::consistent)
     return false;
   auto age = replica_age(with);
-  if (age == span{})
-    return is_repeated && options.limits.accepts(age);
+  if (age == span{}) // a subscription arrives as a hit
+    return options.is_cache_hit || (is_repeated && options.limits.accepts(age));
   return options.limits.accepts(age) || options.limits.accepts_after_error(age);
 }
 

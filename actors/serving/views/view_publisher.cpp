@@ -46,6 +46,10 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
       else if (read->takes_records)
         added.scope = shareable_scope(with_, read->query, token);
     }
+  // The agent takes the silence of a subscription for the absence of changes,
+  // so it must not wait for the leader's read index.
+  if (read && stamp)
+    read->options.is_cache_hit = true;
   return stamp ? subscribe(call.number, added, request, read) : nullptr;
 }
 
