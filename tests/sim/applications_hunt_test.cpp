@@ -64,7 +64,10 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a follower whose reads are stuck", 3, 8'002'674},
         rare_run{"denials before a restore", 3, 8'100'430},
         rare_run{"a crash after a first TTL report", 5, 8'300'008},
-        rare_run{"a return during an outage and a restore", 3, 8'300'198}}) {
+        rare_run{"a return during an outage and a restore", 3, 8'300'198},
+        rare_run{"watches at a server that is behind", 3, 8'401'039},
+        rare_run{"a subscription without a read index", 3, 8'401'134},
+        rare_run{"a leader test without a response", 5, 8'401'144}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -79,6 +79,7 @@ struct server_client_state : server_client_parts {
     bool takes_agent_tokens = false;
     instant proven_until{}; // see `proof_lifetime`
     std::size_t watch_count = 0;
+    instant current_at{};       // its watches have missed no earlier change
     std::size_t body_bytes = 0; // of its attempts
   };
   /// How soon a response is due.

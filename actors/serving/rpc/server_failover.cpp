@@ -58,6 +58,14 @@ bool move_reads(server_client_ptr self, const node_id& id) {
   return !reads.empty();
 }
 
+void abandon(server_client_state::job& job, const std::string& cause) {
+  job.give_up(
+      job.changes_nothing
+          ? fail(errc::unavailable, cause)
+          : fail(errc::in_doubt,
+                 cause + "; the write may or may not have been applied"));
+}
+
 // Sending these writes again could execute them twice.
 void fail_lost_writes(server_client_state& state, const node_id& id) {
   auto usual =
@@ -68,10 +76,8 @@ void fail_lost_writes(server_client_state& state, const node_id& id) {
     return sent.server == id && sent.request->expected == job_pace::quick &&
            state.time->now() >= sent.sent_at + wait;
   };
-  for (auto& write : take_attempts(state, state.attempts, is_lost))
-    write->give_up(fail(errc::in_doubt,
-                        "the server stopped responding during the request; "
-                        "the write may or may not have been applied"));
+  for (auto& job : take_attempts(state, state.attempts, is_lost))
+    abandon(*job, "the server stopped responding during the request");
 }
 
 } // namespace
@@ -125,15 +131,10 @@ void expire_attempts(server_client_ptr self) {
     return sent.request->may_time_out &&
            state.time->now() - sent.sent_at >= timeout;
   };
-  const std::string cause =
-      "the server did not respond within limits.rpc_client_timeout";
   for (auto& job : take_attempts(state, state.attempts, is_expired)) {
     withdraw(self, job->ticket);
-    job->give_up(
-        job->changes_nothing
-            ? fail(errc::unavailable, cause)
-            : fail(errc::in_doubt,
-                   cause + "; the write may or may not have been applied"));
+    abandon(*job,
+            "the server did not respond within limits.rpc_client_timeout");
   }
 }
 
@@ -250,7 +251,8 @@ std::uint64_t track_attempt(server_client_ptr self,
                                                      state.selector.chosen(),
                                                      state.time->now()});
   auto& server = state.chosen();
-  server.watch_count += is_watch ? 1 : 0;
+  if (is_watch && server.watch_count++ == 0)
+    server.current_at = state.time->now();
   server.body_bytes += is_watch ? 0 : request->body_bytes;
   if (state.store && (!is_watch || !state.selector_timer))
     tick_soon(self);

@@ -88,6 +88,19 @@ bool has_stalled_read(const server_client_state& state, const node_id& id) {
   return false;
 }
 
+// Returns when all servers with watches were last current. Watches stay with a
+// server that is behind if the others fail another test.
+instant note_current(server_client_state& state, const node_id& id,
+                     instant sent_at) {
+  auto oldest = sent_at;
+  for (auto& [other, server] : state.servers)
+    if (other == id)
+      server.current_at = std::max(server.current_at, sent_at);
+    else if (server.watch_count > 0)
+      oldest = std::min(oldest, server.current_at);
+  return oldest;
+}
+
 void note_status(server_client_ptr self, const node_id& id,
                  const server_status& status, instant sent_at) {
   auto& state = self->state;
@@ -95,8 +108,10 @@ void note_status(server_client_ptr self, const node_id& id,
                            state.time->now());
   if (status.is_current && status.level != service_level::none) {
     auto& contact = state.readers->raft;
-    contact.set_last_contact(std::max(contact.last_contact(), sent_at));
-    if (has_stalled_read(state, id))
+    const auto watched_until = note_current(state, id, sent_at);
+    contact.set_last_contact(std::max(contact.last_contact(), watched_until));
+    if (has_stalled_read(state, id) ||
+        sent_at - watched_until > state.selector.silence_max(id))
       state.store->doubt_watches(sent_at);
     if (id == state.selector.chosen() || id == state.polled_server)
       state.store->note_contact(
