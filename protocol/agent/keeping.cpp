@@ -82,13 +82,19 @@ void core::on_renewal(const std::string& id, std::uint64_t wall_ms) {
     return;
   auto ttl = std::chrono::ceil<std::chrono::milliseconds>(
       std::min(local_.checks.at(id).definition.ttl(), health::wait_max));
-  bool is_first = !expiries_.by_check.contains(id);
-  expiries_.by_check[id] = wall_ms + static_cast<std::uint64_t>(ttl.count());
-  if (!settings_.keeps_files || std::exchange(expiries_are_new_, true))
+  const auto ttl_ms = static_cast<std::uint64_t>(ttl.count());
+  const auto previous = std::exchange(expiries_.by_check[id], wall_ms + ttl_ms);
+  if (!settings_.keeps_files)
     return;
-  out_.expiries_due = true;
-  // A crash must not leave a saved status without any expiry time.
-  if (is_first)
+  const bool is_due = !std::exchange(expiries_are_new_, true);
+  out_.expiries_due |= is_due;
+  // After a crash, the previous expiry would precede the client's next report.
+  // Each check can be so late twice per TTL, which bounds the writes.
+  constexpr std::uint64_t late_writes_per_second = 4;
+  const bool is_late = previous < wall_ms + (ttl_ms / 2);
+  const bool is_cheap = 2 * expiries_.by_check.size() * std::milli::den <=
+                        late_writes_per_second * ttl_ms;
+  if (is_late && (is_due || is_cheap))
     save({expiries_, 0});
 }
 

@@ -330,6 +330,18 @@ TEST_CASE_FIXTURE(kept_fixture, "what cannot be taken up loses its file") {
   CHECK(status_of("defined") == "critical");
 }
 
+TEST_CASE_FIXTURE(kept_fixture, "a late renewal is saved at once") {
+  keep("a", "passing");
+  keep("b", "passing");
+  saved.expiries.by_check = {{"a", 10'000}, {"b", 10'000}};
+  own.restore(saved, all_fine(), 0);
+  own.take_output();
+  own.on_renewal("a", 4000);
+  CHECK(own.take_output().files.empty());
+  own.on_renewal("b", 6000);
+  CHECK(own.take_output().files.size() == 1);
+}
+
 TEST_CASE_FIXTURE(kept_fixture, "only a registration restarts a running TTL") {
   keep("a", "passing");
   saved.expiries.by_check = {{"a", 25'000}};

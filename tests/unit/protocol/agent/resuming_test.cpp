@@ -345,7 +345,9 @@ TEST_CASE("the first report of a TTL check is saved with its expiry time") {
   auto chosen = restarted::rules();
   chosen.keeps_files = true;
   core agent(chosen);
-  REQUIRE(agent.set_definitions({web({ttl("a"), ttl("b")})}, {}).empty());
+  auto brief = ttl("b");
+  brief.ttl = 500ms; // too frequent for a write of its own
+  REQUIRE(agent.set_definitions({web({ttl("a"), brief})}, {}).empty());
   agent.on_renewal("a", 1000);
   agent.take_output();
   agent.on_renewal("b", 1000);
