@@ -68,6 +68,14 @@ std::string registration_of(const std::string& id, const process& running) {
                      running.service, id, running.address, rest);
 }
 
+bool was_listed_since(const ledger& past, const instance_key& key,
+                      instant time) {
+  for (auto number = past.data.at(time); number < past.data.size(); ++number)
+    if (past.data[number].instances.contains(key))
+      return true;
+  return false;
+}
+
 } // namespace
 
 teams::teams(site& where) : site_(where) {
@@ -235,7 +243,9 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
         response.status == 200 && site_.now() - sent < 100ms;
     if (restores == site_.past.restores)
       site_.cluster.time.after(was_prompt ? 250ms : 1s, [=, this] {
-        expect_sync(key, was_prompt ? possible_since : site_.now());
+        // A restore may have removed it again.
+        if (!was_listed_since(site_.past, key, sent))
+          expect_sync(key, was_prompt ? possible_since : site_.now());
       });
   };
   send_http(site_.cluster, key.first,
