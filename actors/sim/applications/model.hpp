@@ -27,8 +27,9 @@ struct process {
   bool is_in_maintenance = false;
   /// No result of its check has been, or could be assumed to be, a failure.
   bool has_always_passed = true;
-  bool failed_for_outage = false; // its last probe found no leader
-  std::string token = {};         // of its last acknowledged registration
+  bool failed_for_outage = false;        // its last probe found no leader
+  bool has_failed_beside_leader = false; // since its last passing probe
+  std::string token = {}; // of its last acknowledged registration
   /// A restore has since given the catalog a tag, which overrides this one.
   bool has_restored_tag = false;
 };

@@ -115,8 +115,10 @@ void teams::probe(std::size_t host, const model::check_definition& check,
   // The agent publishes a failure if the next probe hangs beside a leader.
   auto is_pending = std::make_shared<bool>(true);
   site_.cluster.time.after(agent::recheck_patience, [=, this, &running] {
-    if (*is_pending && site_.cluster.leader())
+    if (*is_pending && site_.cluster.leader()) {
+      running.has_failed_beside_leader = true;
       running.failed_for_outage = false;
+    }
   });
   send_http(site_.cluster, host,
             {"GET", "/v1/catalog/services", secret_of(account::files), {}, 9s},
@@ -124,7 +126,10 @@ void teams::probe(std::size_t host, const model::check_definition& check,
               *is_pending = false;
               const bool passes = response.status == 200;
               running.has_always_passed = running.has_always_passed && passes;
-              running.failed_for_outage = !passes && !site_.cluster.leader();
+              // The write of such a failure may commit after the next outage.
+              auto& is_excused = running.has_failed_beside_leader;
+              is_excused = !passes && (is_excused || site_.cluster.leader());
+              running.failed_for_outage = !passes && !is_excused;
               done(passes);
             });
 }
