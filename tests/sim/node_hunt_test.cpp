@@ -192,7 +192,7 @@ TEST_CASE("a run of each profile is the same in every build") {
       {"crashes", 0xd6d4761ef0a94e84},      {"disks", 0xff2b095376c0499f},
       {"clocks", 0xb42bf5b0b7853e06},       {"members", 0xfd72f1c79da9f7fc},
       {"sessions", 0x5c3da69162b73d64},     {"backlog", 0x04ec7845c7b6a4ac},
-      {"applications", 0xf9319f826a15c13b},
+      {"applications", 0x57a6ea9d39bfedf7},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;
