@@ -51,7 +51,7 @@ def hold_session(head):
     # The gossip of -dev declares a host failed during a slow restart.
     checks = list(statuses(head).keys() - {"serfHealth"})
     session = head.put("/v1/session/create", {
-        "Node": "worker", "Checks": checks}).json()["ID"]
+        "Node": "worker", "NodeChecks": checks}).json()["ID"]
     return lambda: bool(head.get(f"/v1/session/info/{session}"))
 
 
