@@ -258,7 +258,8 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
             check_again);
 }
 
-// A process that starts registers itself.
+// A process that starts registers itself. A database that recovers only resumes
+// its heartbeats, so its registration may have a deleted token.
 void teams::set_health(const instance_key& key, bool is_healthy) {
   auto& running = site_.model.processes.at(key);
   if (!is_healthy)
@@ -272,7 +273,8 @@ void teams::set_health(const instance_key& key, bool is_healthy) {
                            key.second),
                {},
                account::files});
-  } else if (is_healthy) {
+  } else if (is_healthy &&
+             (running.service != database || running.token.empty())) {
     announce(key);
     if (running.is_in_maintenance) // a deregistration would have ended it
       set_maintenance(key, true);
