@@ -196,8 +196,7 @@ void set_pace(client_job& job, const remote_request& request,
 
 void prepare_watch(client_job& job, pending_call& rpc, instant now) {
   // The time in this agent counts too, which may be most of an outage.
-  constexpr span negligible = std::chrono::milliseconds(100);
-  if (now - rpc.wait_start >= negligible)
+  if (now - rpc.wait_start >= std::chrono::milliseconds(100))
     shorten_wait(rpc.request, now - std::exchange(rpc.wait_start, now));
   // A view must know at once that it is no longer kept current.
   if (is_subscription(rpc.request) ||
@@ -229,8 +228,7 @@ void send_call(server_client_ptr self, read_batch::group&& group) {
   bool is_later_step = select_transfer_server(self->state, rpc->request);
   auto new_job = make_call_job(self, *rpc);
   set_pace(*new_job, rpc->request, is_later_step);
-  if (new_job->expected == server_client_state::pace::watch)
-    rpc->wait_start = self->state.time->now();
+  rpc->wait_start = self->state.time->now();
   begin_job(
       self, policy_of(rpc->request).is_repeatable(rpc->request.method),
       [=](const job_ptr& job) {
