@@ -243,8 +243,10 @@ void repair(agent_ptr self) {
     return newest->catalog.check(state.node.name, id);
   };
   state.core.resume_statuses(in_catalog);
-  const auto wrong =
-      storage::repairs_of(state.local, state.node, newest->catalog);
+  auto wrong = storage::repairs_of(state.local, state.node, newest->catalog);
+  // For a client agent, the server that reads the catalog checks this.
+  wrong.is_behind = context.config().server &&
+                    !context.published->is_current(context.time->now());
   hold_unlisted_failures(self, in_catalog);
   state.core.on_catalog(wrong, context.time->now());
   carry_out(self);

@@ -33,6 +33,8 @@ struct repairs {
   std::vector<std::string> moved_services = {};
   /// The checks that the catalog has for another service, or for the node.
   std::vector<std::string> moved_checks = {};
+  /// The catalog is a replica that is behind, so `tags` may be former ones.
+  bool is_behind = false;
 
   friend bool operator==(const repairs&, const repairs&) = default;
 };

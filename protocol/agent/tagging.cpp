@@ -112,7 +112,8 @@ std::set<std::string> core::adopt_tags(const repairs& wrong, instant now) {
       former_tags_[id] = tags;
       mark_tags(id);
     } else if (auto former = former_tags_.find(id);
-               former != former_tags_.end() && former->second == tags) {
+               wrong.is_behind ||
+               (former != former_tags_.end() && former->second == tags)) {
       outdated.insert(id);
       verify_later(1);
     } else {

@@ -255,18 +255,23 @@ read_for_agent(rpc_server_ptr self, const std::string& node,
   auto& with = *self->state.with;
   return read_with_token<node_slice>(
       self, node, token, [=, &with]() -> node_slice {
-        // The agent would take tags that it has replaced for an override.
-        if (const auto& source = with.readers->source();
-            !source.is_current(with.time->now()) &&
-            source.raft.current_leadership()->has_remote_leader())
+        const auto& source = with.readers->source();
+        const bool is_behind = !source.is_current(with.time->now());
+        if (is_behind && source.raft.current_leadership()->has_remote_leader())
           return {no_leader(), {}};
         auto who = is_trusted_agent(with, token) ? model::rights()
                                                  : rights_of(with, token);
         if (!who)
           return {who.failure(), {}};
         auto newest = with.readers->newest();
-        return slice_of(
-            storage::visible_node(newest->catalog, node, who->get()));
+        auto records = storage::visible_node(newest->catalog, node, who->get());
+        // The agent would take tags that it has replaced for an override.
+        if (is_behind &&
+            std::ranges::any_of(records.services, [](const auto& service) {
+              return service->enable_tag_override;
+            }))
+          return {no_leader(), {}};
+        return slice_of(records);
       });
 }
 

@@ -191,6 +191,19 @@ TEST_CASE_FIXTURE(synced_host, "the former role needs a second comparison") {
   CHECK(tags() == strings{"primary"});
 }
 
+TEST_CASE_FIXTURE(synced_host, "a replica that is behind overrides no tags") {
+  repairs wrong{.services = {"db"}, .tags = {{"db", {"external"}}}};
+  wrong.is_behind = true;
+  agent.on_catalog(wrong, {});
+  step();
+  CHECK(tags() == strings{"primary"});
+  CHECK(out.proposals.empty());
+  end_pause();
+  CHECK(out.compares);
+  read_role("external");
+  CHECK(tags() == strings{"external"});
+}
+
 TEST_CASE_FIXTURE(synced_host, "a reload sends only the tags that it edits") {
   for (int reload = 0; reload < 2; ++reload) {
     REQUIRE(agent.set_definitions({database("primary")}, {}).empty());
