@@ -159,9 +159,9 @@ void failure_holds::on_heartbeat(const std::string& id,
   const bool is_held = held != holds_.end();
   const bool was_passing = before == model::check_status::passing;
   if (status == model::check_status::passing ||
-      (is_held && !held->second.is_testing_leader && now >= recovered_at_))
+      (is_held && !held->second.is_testing_leader && !is_recovering(now)))
     release(id);
-  else if (now < recovered_at_ && (was_passing || is_held))
+  else if (is_recovering(now) && (was_passing || is_held))
     await_heartbeat(id, now);
   else if (was_passing && beat.is_regular())
     test_leader(id, now);

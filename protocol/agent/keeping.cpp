@@ -89,7 +89,8 @@ void core::on_renewal(const std::string& id, std::uint64_t wall_ms) {
   const bool is_due = !std::exchange(expiries_are_new_, true);
   out_.expiries_due |= is_due;
   // After a crash, the previous expiry would precede the client's next report.
-  // Each check can be so late twice per TTL, which bounds the writes.
+  // Each check can be so late twice per TTL, which bounds the writes. The
+  // response does not wait for them: a stalled disk would block the heartbeats.
   constexpr std::uint64_t late_writes_per_second = 4;
   const bool is_late = previous < wall_ms + (ttl_ms / 2);
   const bool is_cheap = 2 * expiries_.by_check.size() * std::milli::den <=
