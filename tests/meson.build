@@ -150,8 +150,13 @@ unit_sim = executable('unit_sim', sim_sources, cpp_args: test_args,
   link_with: main_lib, dependencies: all_deps, build_by_default: false,
   override_options: sim_options)
 core_programs += unit_sim
+# Under QEMU, the sweeps of applications would exceed their timeout.
+is_emulated = host_machine.cpu_family() != build_machine.cpu_family()
 # One process for all files would finish long after the other tests.
 foreach file : sim_sources
+  if is_emulated and fs.stem(file) == 'applications_hunt_test'
+    continue
+  endif
   test('sim_' + fs.stem(file), unit_sim, env: actors_environment,
     args: ['--source-file=*/' + fs.name(file), '--short-sweeps'],
     suite: ['unit', 'sim'], priority: 1, timeout: 2400)
@@ -168,7 +173,7 @@ if not is_instrumented
     link_args: '-Wl,--allow-multiple-definition', dependencies: all_deps,
     build_by_default: false, override_options: sim_options)
   test_programs += unit_mutants
-  if not is_unoptimized
+  if not is_unoptimized and not is_emulated
     core_programs += unit_mutants
     test('sim_agent_mutants_test', unit_mutants, env: actors_environment,
       args: '--source-file=*/agent_mutants_test.cpp', suite: ['unit', 'sim'],
