@@ -18,6 +18,26 @@
 #include <unistd.h>
 
 namespace praetor::storage {
+
+/// Owns a file descriptor.
+class descriptor {
+public:
+  explicit descriptor(int number) : number_(number) {}
+  descriptor(descriptor&& other) noexcept
+      : number_(std::exchange(other.number_, -1)) {}
+  descriptor& operator=(descriptor&&) = delete;
+  // Not repeated after EINTR: on Linux the descriptor is closed then, too.
+  ~descriptor() {
+    if (number_ >= 0)
+      ::close(number_);
+  }
+  int number() const { return number_; }
+  bool is_open() const { return number_ >= 0; }
+
+private:
+  int number_;
+};
+
 namespace {
 
 // The files contain keys, values and tokens, so only their owner may read them.
@@ -72,25 +92,6 @@ bool is_copy_on_write(int file) {
   auto type = static_cast<std::uint32_t>(facts.f_type);
   return type == btrfs || type == zfs || type == bcachefs;
 }
-
-/// Owns a file descriptor.
-class descriptor {
-public:
-  explicit descriptor(int number) : number_(number) {}
-  descriptor(descriptor&& other) noexcept
-      : number_(std::exchange(other.number_, -1)) {}
-  descriptor& operator=(descriptor&&) = delete;
-  // Not repeated after EINTR: on Linux the descriptor is closed then, too.
-  ~descriptor() {
-    if (number_ >= 0)
-      ::close(number_);
-  }
-  int number() const { return number_; }
-  bool is_open() const { return number_ >= 0; }
-
-private:
-  int number_;
-};
 
 class posix_file final : public file {
 public:
