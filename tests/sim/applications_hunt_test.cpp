@@ -69,7 +69,8 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a subscription without a read index", 3, 8'401'134},
         rare_run{"a leader test without a response", 5, 8'401'144},
         rare_run{"a blocking query that begins in an outage", 3, 8'701'730},
-        rare_run{"a former role on a server without a leader", 3, 9'100'733}}) {
+        rare_run{"a former role on a server without a leader", 3, 9'100'733},
+        rare_run{"a refresh between two resets", 3, 9'202'178}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -375,12 +375,20 @@ void answer_store::note_shown(modify_index index) {
   shown_ = std::max(shown_, index);
 }
 
-// A copy that is behind stays so, because one restore can cause a second reset
-// after clients have seen the restored data.
+// One restore can cause a second reset after some copies have the restored
+// data. Their order is lost here, so a copy that is behind any other stays so.
 void answer_store::reset_indexes() {
   constexpr modify_index before_reset = 1;
   copies_.each([&](stored_copy& copy) {
     settle(copy);
+    copy.watched_through = watched_through(copy);
+    copy.watch = 0; // it may wait for an index that the servers have lost
+  });
+  copies_.each([&](stored_copy& copy) {
+    if (copy.topic && !copy.about.is_key_prefix)
+      copy.topic->seen = std::max(copy.topic->seen, copy.changed_at);
+  });
+  copies_.each([&](stored_copy& copy) {
     copy.through = is_behind(copy) ? 0 : before_reset;
     copy.changed_at = copy.watched_through = 0;
     copy.is_outdated = true;

@@ -498,6 +498,33 @@ TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
   CHECK(find("/v1/catalog/service/web?stale") == "new");
 }
 
+TEST_CASE_FIXTURE(host, "a second reset keeps the order of copies") {
+  const auto* const catalog = "/v1/catalog/service/web?stale";
+  put(web, "old", 90);
+  put(catalog, "old", 90);
+  answers->forget_indexes();
+  for (int second = 0; second < 5; ++second)
+    for (const auto& [read, rpc] : answers->take_work(1, now += 1s).reads)
+      if (rpc.target.starts_with("/v1/health/"))
+        answers->complete(read, reply("new", 9), now);
+  answers->forget_indexes();
+  CHECK(find(web) == "new");
+  CHECK(find(catalog) == "none");
+}
+
+TEST_CASE_FIXTURE(host, "a watch from before a restore confirms no copy") {
+  const auto* const target = "/v1/catalog/service/web?stale&index=90";
+  put(target, "old", 90);
+  auto watch = begin(target);
+  answers->begin_fetch(watch, 1, now);
+  answers->forget_indexes();
+  put(web, "new", 9);
+  for (int second = 0; second < 9; ++second)
+    answers->note_contact(now += 1s, std::nullopt);
+  answers->set_level(agent::service_level::none, now);
+  CHECK(find(target) == "none");
+}
+
 TEST_CASE_FIXTURE(host, "a reply without a grant gains no later permissions") {
   put(web, "instances");
   const auto read = begin(web);
