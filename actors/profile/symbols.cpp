@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <cxxabi.h>
 #include <fstream>
+#include <mutex>
 #include <sstream>
 
 namespace praetor::actors {
@@ -59,6 +60,9 @@ void on_symbol(void* data, std::uintptr_t, const char* name, std::uintptr_t,
 } // namespace
 
 http::profile_place place_at(std::uintptr_t address) {
+  // Threads that need the symbols first would each read and keep a copy.
+  static std::mutex mutex;
+  const std::scoped_lock lock(mutex);
   http::profile_place out;
   out.address = address;
   auto* known = symbols();
