@@ -2,10 +2,11 @@
 """Client agents that have lost their servers although those still run."""
 
 import signal
+import time
 
 from enrolled import FAST, Host
 from networks import NetworkNode
-from node import equal, main, resolve, test, until
+from node import Node, equal, main, resolve, test, until
 from pods import Pod, ip
 
 NAME = "consul.service.consul"
@@ -83,6 +84,16 @@ def cut_off(binary, home):
     check_defers()
     ip("link set pod3 master pods")
     until("a saved answer beside other clients", lambda: remote() == 0, 60)
+
+
+@test("an agent that finds its first server logs no end of an outage")
+def first_server(binary, home):
+    agent = Node(binary, "-node=web", data_dir=home).launch()
+    agent.until_log("agent running")
+    time.sleep(1.5)  # a missing server counts as an outage after a second
+    agent.cli("join", Node(binary).start().address).ok()
+    until("a server", lambda: agent.http("PUT", "/v1/kv/a").status == 200)
+    equal(agent.log().count("a server responds again"), 0)
 
 
 @test("a revoked host stops answering from its copy")

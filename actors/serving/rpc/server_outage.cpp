@@ -211,8 +211,8 @@ void report_outage(server_client_ptr self) {
   const bool is_down = level == service_level::none;
   self->state.store->set_level(level, self->state.time->now());
   outage.are_servers_behind &= level == service_level::stale_reads;
-  if (std::exchange(outage.is_reported, is_down) == is_down ||
-      outage.cluster.known().applied == 0)
+  if (outage.cluster.known().applied == 0 ||
+      std::exchange(outage.is_reported, is_down) == is_down)
     return;
   if (!is_down) {
     log::info("agent.client: a server responds again");
