@@ -94,7 +94,8 @@ void add_facts(const serving_parts& with, const rpc_server_state::call& ended,
   }
   // It is read last, so it is at least as new as the indexes say.
   if (ended.grant_token && !facts.grant)
-    facts.grant = grant_for(with, *ended.grant_token, head.status);
+    facts.grant = grant_for(with, *ended.grant_token, head.status,
+                            ended.is_write && facts.read_from > 0);
   seal(head);
 }
 

@@ -94,7 +94,8 @@ bool admit_call(rpc_server_state& server, const open_request& call,
 
 /// The grant for a response with this status.
 std::optional<token_grant> grant_for(const serving_parts& with,
-                                     const std::string& token, int status);
+                                     const std::string& token, int status,
+                                     bool is_write = false);
 
 const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked);
