@@ -82,15 +82,17 @@ void on_lead(agent_ptr self, bool has_leader) {
 void hold_unlisted_failures(agent_ptr self,
                             const agent::check_lookup& in_catalog) {
   auto& state = self->state;
-  const bool is_recovering =
+  // After the first comparison, a missing check suggests an empty cluster.
+  const bool may_be_restored =
+      state.core.has_compared() ||
       state.holds.is_recovering(state.context->time->now());
   for (const auto& [id, check] : state.local.checks)
-    if (has_own_failure(state, check) && !state.core.is_unsynced(check.record))
+    if (has_own_failure(state, check) && !state.core.is_syncing(check.record))
       // A restore may list the check before a result from an outage, or from
       // before the agent's restart, arrives.
       if (auto listed = in_catalog(id);
           listed ? listed->status == model::check_status::passing
-                 : is_recovering || !check.has_result)
+                 : may_be_restored || !check.has_result)
         hold_failure(state, check);
   apply_holds(self);
 }

@@ -154,8 +154,11 @@ public:
 
   /// Commands that carry a held check's status wait; see failure_holds.hpp.
   void set_held(const std::string& id, hold_kind kind);
-  /// Whether a command with the check's status has failed or is in flight.
+  /// Whether a command with the check's status is in flight.
+  bool is_syncing(const model::check& record) const;
+  /// The same, or such a command has failed.
   bool is_unsynced(const model::check& record) const;
+  bool has_compared() const { return has_compared_; }
   /// Whether the status is a result, of this run or a saved one.
   bool has_result(const model::local_check& check) const;
   /// Whether the check still awaits its status from before a restart.

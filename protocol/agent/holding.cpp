@@ -14,10 +14,14 @@ void core::set_held(const std::string& id, hold_kind kind) {
     held_[id].kind = kind;
 }
 
+bool core::is_syncing(const model::check& record) const {
+  return lock_holder(lock_kind::check, record.id) != 0;
+}
+
 bool core::is_unsynced(const model::check& record) const {
   return failed_.contains({task_kind::check, record.id}) ||
          failed_.contains({task_kind::service, record.service_id}) ||
-         lock_holder(lock_kind::check, record.id) != 0;
+         is_syncing(record);
 }
 
 bool core::has_result(const model::local_check& check) const {
