@@ -70,7 +70,10 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a leader test without a response", 5, 8'401'144},
         rare_run{"a blocking query that begins in an outage", 3, 8'701'730},
         rare_run{"a former role on a server without a leader", 3, 9'100'733},
-        rare_run{"a refresh between two resets", 3, 9'202'178}}) {
+        rare_run{"a refresh between two resets", 3, 9'202'178},
+        rare_run{"a failure sent to an empty cluster", 5, 9'301'136},
+        rare_run{"a renewal at a restarted server", 3, 9'301'475},
+        rare_run{"a brief outage during a first probe", 3, 9'400'174}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -11,6 +11,7 @@ namespace {
 constexpr span heartbeat_interval = 4s;
 constexpr span sync_time_max = 5s; // while the host's other writes succeed
 constexpr span crash_notice_max = 100ms;
+constexpr span probe_time = 2ms;
 constexpr std::uint16_t web_port = 80;
 
 health::tcp_address web_address(std::string_view host) {
@@ -90,7 +91,7 @@ teams::teams(site& where) : site_(where) {
                                  const praetor::io::probe_callback& done) {
       probe(host, check, [this, host, check, done](bool passes) {
         site_.cluster.net().at_server(
-            host, site_.now() + 2ms,
+            host, site_.now() + probe_time,
             [done, found = result_of(check, passes)] { done(found); });
       });
       return praetor::io::probe();
@@ -135,13 +136,15 @@ void teams::probe(std::size_t host, const model::check_definition& check,
 }
 
 void teams::note_probe(const instance_key& key, bool passes) {
-  if (auto last = last_probes_.find(key);
-      last != last_probes_.end() &&
-      site_.model.processes.at(key).has_always_passed &&
-      site_.now() - last->second.time < health::interval_min - 100ms)
+  const auto [found, is_first] = last_probes_.try_emplace(key);
+  const auto gap = site_.now() - found->second.time;
+  // The end of an outage restarts a probe whose check has no result yet.
+  const bool is_restarted = found->second.is_first && gap <= probe_time;
+  if (!is_first && !is_restarted && gap < health::interval_min - 100ms &&
+      site_.model.processes.at(key).has_always_passed)
     site_.note("early probes",
                {"a healthy instance gets an additional probe", describe(key)});
-  last_probes_[key] = {site_.now(), passes};
+  found->second = {site_.now(), passes, is_first};
 }
 
 // Call this when a process stops. One that had only just started may never have

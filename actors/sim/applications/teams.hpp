@@ -74,6 +74,7 @@ private:
   struct probe_record {
     instant time;
     bool has_passed = false;
+    bool is_first = false;
   };
   std::map<instance_key, probe_record> last_probes_;
 };
