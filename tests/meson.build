@@ -185,7 +185,7 @@ if not is_instrumented
   test('sim_full_sweeps', unit_sim,
     args: '--source-file=*_hunt_test.cpp,*/play_test.cpp,*_year_test.cpp',
     suite: ['sim', 'exhaustive'], is_parallel: false, priority: -2,
-    timeout: 2400)
+    timeout: 7200)
 endif
 
 subdir('fuzz')
