@@ -68,13 +68,19 @@ instant judge::admitted_time(const sent_lookup& request,
                   : request.sent;
 }
 
-// If contact ends just after a change, three addresses from a response without
-// EDNS may be all that a host knows of the new state.
+// If contact ends just after a change of the data or the permissions, three
+// addresses from a response without EDNS may be all that a host knows of the
+// new state. An agent refreshes nothing while there is no leader.
 void judge::admit_sample(lookup& query, const picture& content) {
   constexpr span refresh_time = 1s;
-  const auto& data = site_.past.data;
+  const auto& past = site_.past;
+  const auto contact_end =
+      site_.cluster.leader() ? site_.now() : past.last_commit_time();
+  auto has_changed = [&](const auto& history) {
+    return history.at(contact_end - refresh_time) + 1 < history.size();
+  };
   auto& sample = memory_of(query.host).samples[query.name];
-  if (!query.has_edns && data.at(site_.now() - refresh_time) + 1 < data.size())
+  if (!query.has_edns && (has_changed(past.data) || has_changed(past.rights)))
     sample = content;
   query.has_edns = query.has_edns && content != sample;
 }

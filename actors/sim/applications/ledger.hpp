@@ -57,6 +57,9 @@ public:
   bool record(instant now, const storage::state& state);
   /// For how long a server that has applied this index has lacked an entry.
   span lag_of(modify_index applied, instant now) const;
+  instant last_commit_time() const {
+    return commit_times_.empty() ? instant{} : commit_times_.back();
+  }
   /// Whether that entry of the present log wrote what the endpoint reads.
   bool was_written_at(modify_index index, endpoint kind) const;
 
