@@ -62,7 +62,10 @@ void client_turns::run(loop& on, instant now) {
       auto start =
           std::exchange(time, on.drain_ahead(time, turn_part, release));
       has_run = time > start && released_work_.expired();
-      return time - start;
+      // Work for a busy actor runs later, unmeasured. If such turns were free,
+      // their client would stay ahead of all others.
+      return released_work_.expired() ? time - start
+                                      : std::max(time - start, turn_part);
     });
   yield_until_ = time + (time - began);
   if (time - began >= long_turn_time)

@@ -100,6 +100,41 @@ TEST_CASE("a loop tells how long its longest turn was, and not how long it "
   CHECK(took >= work);
 }
 
+TEST_CASE("turns whose work waits for a busy actor starve no other client") {
+  constexpr int flood_size = 5000;
+  tests::carrier_config config;
+  caf::actor_system system{config};
+  system.await_actors_before_shutdown(false);
+  io::loop on{system};
+  auto shard = io::spawn_on(system, &on, kv_shard);
+  std::shared_ptr<int> unfinished_work;
+  int flood_turns = 0;
+  std::promise<int> turns_before_newcomer;
+  auto flood = [&] {
+    ++flood_turns;
+    unfinished_work = std::make_shared<int>();
+    io::client_turns::current->note_release(unfinished_work);
+    on.post([&] { unfinished_work = nullptr; });
+  };
+  auto newcomer = [&] { turns_before_newcomer.set_value(flood_turns); };
+  // It advances the virtual time, at which the newcomer enters the queue.
+  auto long_turn = [&] {
+    const auto end = io::steady_now() + (4 * io::turn_part);
+    while (io::steady_now() < end) {
+    }
+    caf::anon_send(shard, at::adopt::value, storage::kv_table{});
+    on.post([&] { io::queue_turn(client_id{3}, newcomer); });
+  };
+  on.post([&] {
+    for (int i = 0; i < flood_size; ++i)
+      io::queue_turn(client_id{1}, flood);
+    io::queue_turn(client_id{2}, long_turn);
+  });
+  on.start();
+  CHECK(tests::wait_for(turns_before_newcomer.get_future()) < flood_size);
+  on.stop();
+}
+
 TEST_CASE("a disposer destroys values on its loop until it is closed") {
   tests::carrier_config config;
   caf::actor_system system{config};
