@@ -93,6 +93,16 @@ void audit_denial(self_ptr self, const catalog_subscription& client,
       [self, api](const http::api_response&) { --self->state.pending_audits; });
 }
 
+// The first review of a proxy with thousands of upstreams takes milliseconds.
+void admit_stream(self_ptr self, stream_key key,
+                  const catalog_subscription& client) {
+  if (!io::is_contended())
+    return resolve_token(self, key, client.token);
+  io::await_turn(self, client.account, [=, token = client.token] {
+    resolve_token(self, key, token);
+  });
+}
+
 // The client may have logged in a moment ago, so a follower catches up first.
 void open_stream(self_ptr self, catalog_subscription client) {
   const auto& services = *self->state.parts->services;
@@ -106,7 +116,7 @@ void open_stream(self_ptr self, catalog_subscription client) {
   if (self->state.is_idle)
     schedule_tick(self);
   if (is_fresh(services, {}))
-    return resolve_token(self, key, client.token);
+    return admit_stream(self, key, client);
   auto reject = [=](const std::string& cause) {
     self->state.streams->close(key, http::grpc_code::resource_exhausted,
                                cause + "; try another server");
@@ -116,7 +126,7 @@ void open_stream(self_ptr self, catalog_subscription client) {
           [=](const read_index_reply& reply) {
             if (reply.failure.code != errc::ok)
               return reject(reply.failure.text);
-            resolve_token(self, key, client.token);
+            admit_stream(self, key, client);
           },
           [=](caf::error& cause) { reject(self->system().render(cause)); });
 }

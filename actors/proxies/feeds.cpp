@@ -285,14 +285,17 @@ void remove_feed_reader(proxy_feeds_ptr self, const feed_wishes& wishes,
 }
 
 // A gateway has thousands of queries, and a loop may run one message after each
-// of its sockets. A long backlog is worked off faster, which bounds its memory.
+// of its sockets. A long backlog is worked off faster than plans can extend it,
+// which bounds its memory, but not at once: many streams can end together.
 void apply_wishes(proxy_feeds_ptr self) {
   constexpr std::size_t queries_per_message = 64;
+  constexpr std::size_t urgent_queries_per_message = 16'384;
   constexpr std::size_t backlog_max = 256;
   auto& backlog = self->state.backlog;
   auto& position = self->state.backlog_position;
   for (std::size_t count = 0; !backlog.empty(); ++count) {
-    if (count >= queries_per_message && backlog.size() <= backlog_max)
+    if (count >= (backlog.size() > backlog_max ? urgent_queries_per_message
+                                               : queries_per_message))
       return;
     const auto& wishes = backlog.front();
     const auto index = position++;
