@@ -76,6 +76,9 @@ struct agent_context {
   /// Returns the actor behind the DNS port. Empty in tests.
   std::function<dns_responder_actor()> dns_responder;
   std::function<rpc_server_actor()> rpc_server;
+  /// Whether a client agent knows right now that no server has a leader.
+  /// `at::lead` reports only outages that outlast an election.
+  std::function<bool()> is_in_outage = [] { return false; };
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
   std::shared_ptr<node_usage> usage; // null in tests
   /// Null if the configuration is never reloaded.

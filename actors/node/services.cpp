@@ -87,6 +87,10 @@ void node_services::spawn_agent(const node_environment& environment) {
   };
   context->dns_responder = [this] { return dns.responder; };
   context->rpc_server = [this] { return rpc_server; };
+  if (store_)
+    context->is_in_outage = [store = store_] {
+      return store->level() != agent::service_level::full;
+    };
   environment.equip_agent(*context);
   datacenters_ = context->datacenters;
   own = io::spawn_main(*environment.system, first.loop, agent,

@@ -58,7 +58,9 @@ public:
   void await_heartbeat(const std::string& id, instant now);
 
   void on_probe(const std::string& id, probe_outcome outcome, instant now);
-  void on_leader_test(const std::string& id, instant sent_at, instant now);
+  /// A test that was sent in a known outage is prompt only if that just ended.
+  void on_leader_test(const std::string& id, instant sent_at, instant now,
+                      bool was_in_outage = false);
   /// A client's report to a TTL check, whose status was `before`.
   void on_heartbeat(const std::string& id, const std::string& before,
                     const std::string& status, instant now);

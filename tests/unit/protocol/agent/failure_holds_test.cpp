@@ -100,6 +100,14 @@ TEST_CASE_FIXTURE(held_check, "only a slow leader causes a second probe") {
   CHECK(rechecks == 1);
 }
 
+TEST_CASE_FIXTURE(held_check,
+                  "the end of a brief outage causes a second probe") {
+  holds.on_probe("c", {.began = now, .is_worse = true}, now);
+  holds.on_leader_test("c", now, now + 2ms, /*was_in_outage=*/true);
+  CHECK(is_held());
+  CHECK(rechecks == 1);
+}
+
 TEST_CASE_FIXTURE(held_check, "an unanswered leader test causes one probe") {
   holds.on_probe("c", {.began = now, .is_worse = true}, now);
   REQUIRE(is_held());
