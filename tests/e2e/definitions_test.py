@@ -235,5 +235,16 @@ def check_follows_default(server, client, sends_token):
     until_checks(server, expected)
 
 
+@test("a check's new status restores a service that the catalog has lost")
+def lost_service(binary):
+    node = Node(binary, "-node=host").start()
+    node.put(REGISTER, {"Name": "web", "Check": {"TTL": "1h"}})
+    # Periodic comparisons cannot explain three such prompt repairs.
+    for verb in "pass", "warn", "pass":
+        node.put("/v1/catalog/deregister", {"Node": "host", "ServiceID": "web"})
+        node.put(f"/v1/agent/check/{verb}/service:web")
+        node.until_check("service:web", f"{verb}ing", seconds=5)
+
+
 if __name__ == "__main__":
     main()
