@@ -155,6 +155,10 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
       copies_.erase(*gone);
     return nullptr;
   }
+  // A restore has brought the token back, so its next denial must be news.
+  if (!facts.grant && fetched.rights.generation != 0 &&
+      read.token->rights == token_grant::revoked)
+    read.token->rights.reset();
   if (request.kind() == copy_kind::service && !response.records)
     return nullptr;
   auto& copy = copies_.find_or_add(read.token, request);

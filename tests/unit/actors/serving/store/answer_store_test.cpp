@@ -100,6 +100,17 @@ TEST_CASE_FIXTURE(host,
   CHECK(find(target + "&stale") == "none");
 }
 
+TEST_CASE_FIXTURE(host, "a token that was restored can be revoked again") {
+  for (const modify_index index : {2U, 4U}) {
+    grant = std::nullopt;
+    put(web, "permitted", index);
+    CHECK(find(web) == "permitted");
+    grant = token_grant{token_grant::revoked};
+    reply("ACL not found", index + 1, 403);
+    CHECK(find(web) == "none");
+  }
+}
+
 TEST_CASE_FIXTURE(host, "the newest answer stays, whatever arrives later") {
   put(web, "new", 9);
   put(web, "old", 8);
