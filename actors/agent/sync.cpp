@@ -92,12 +92,6 @@ sync_outcome sync_outcome_of(const error& failure) {
   }
 }
 
-// The text is all that a client agent gets. ACLs decide which one it is.
-bool is_service_missing(const error& failure) {
-  return failure.text.find("Unknown service '") != std::string::npos ||
-         failure.text.find("Missing service registration") != std::string::npos;
-}
-
 struct pending_sync {
   std::uint64_t number = 0;
   model::command command;
@@ -310,8 +304,8 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
     }
     // A restore may have removed the service. The comparison repeats this
     // command, so only its first failure may cause one.
-    if (is_service_missing(failure) && !sync->is_retry && !sync->is_fallback &&
-        !sync->is_early &&
+    if (is_service_missing(failure.text) && !sync->is_retry &&
+        !sync->is_fallback && !sync->is_early &&
         std::holds_alternative<model::catalog_register>(sync->command))
       self->state.core.compare();
     finish(self, *sync, sync_outcome_of(failure));

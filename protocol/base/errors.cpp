@@ -224,6 +224,12 @@ std::pair<std::string, std::string> denied_write(std::string_view text) {
   return {std::string(resource), std::string(text.substr(0, end))};
 }
 
+// With ACLs, the authorization notices it first.
+bool is_service_missing(std::string_view text) {
+  return text.find("Unknown service '") != std::string_view::npos ||
+         text.find("Missing service registration") != std::string_view::npos;
+}
+
 bool is_host_revoked(std::string_view text) {
   return text.starts_with("this host was revoked");
 }

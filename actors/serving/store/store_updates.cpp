@@ -25,6 +25,15 @@ bool is_worth_a_copy(const http::rendered& response) {
          (response.status == 403 && !is_token_not_found(text_of(response)));
 }
 
+// A result without a grant suggests that a restore has brought the token back,
+// so its next denial must be news.
+void doubt_revocation(const stored_read& read, const reply_facts& facts) {
+  if (auto& token = *read.token; !facts.grant &&
+                                 read.generation == token.generation &&
+                                 token.rights == token_grant::revoked)
+    token.rights.reset();
+}
+
 bool has_host_names(const model::record_set& records) {
   bool found = false;
   records.each([&](const auto& record) {
@@ -155,10 +164,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
       copies_.erase(*gone);
     return nullptr;
   }
-  // A restore has brought the token back, so its next denial must be news.
-  if (!facts.grant && fetched.rights.generation != 0 &&
-      read.token->rights == token_grant::revoked)
-    read.token->rights.reset();
+  doubt_revocation(read, facts);
   if (request.kind() == copy_kind::service && !response.records)
     return nullptr;
   auto& copy = copies_.find_or_add(read.token, request);
