@@ -20,7 +20,10 @@ void notifier::on_poll(ticket id, const poll& request,
   if (request.number == 1)
     sessions_.try_emplace(request.session);
   auto found = sessions_.find(request.session);
-  if (found == sessions_.end() || request.number <= found->second.number) {
+  // A first poll that fails over opens its session at several servers. One that
+  // has missed a later poll lacks its topics.
+  if (found == sessions_.end() || request.number <= found->second.number ||
+      request.acknowledged > found->second.number) {
     reports_.emplace_back(id, report());
     return;
   }

@@ -70,6 +70,16 @@ struct network {
   }
 };
 
+TEST_CASE("a server that has missed a poll does not continue its session") {
+  notifier server(1U << 20U);
+  server.advance(5);
+  server.on_poll(1, {.session = 7, .number = 1}, 0, {}, {});
+  REQUIRE(server.take_reports().at(0).second.position == 5);
+  // Another server has responded to poll 2, which may have added topics.
+  server.on_poll(2, {.session = 7, .number = 3, .acknowledged = 2}, 0, {}, {});
+  CHECK(server.take_reports().at(0).second.position == 0);
+}
+
 TEST_CASE("a covered copy has missed no change, whatever the order of events") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     network net{prng(seed)};
