@@ -19,7 +19,7 @@ revision_pair later_of(revision_pair first, revision_pair second) {
 judge::host_memory& judge::memory_of(std::size_t host) {
   auto& memory = hosts_[host];
   if (auto era = site_.crashes[host] + site_.past.restores; memory.era != era)
-    memory = {era, {}, {}, {}, {}};
+    memory = {era, {}, {}, {}};
   return memory;
 }
 
@@ -68,9 +68,10 @@ instant judge::admitted_time(const sent_lookup& request,
                   : request.sent;
 }
 
-// If contact ends just after a change of the data or the permissions, three
-// addresses from a response without EDNS may be all that a host knows of the
-// new state. An agent refreshes nothing while there is no leader.
+// If contact ends just after a change of the data or the permissions, or just
+// after the first query since then, three addresses from a response without
+// EDNS may be all that a host knows of the new state. An agent refreshes
+// nothing while there is no leader, and a crash can bring back a saved sample.
 void judge::admit_sample(lookup& query, const picture& content) {
   constexpr span refresh_time = 1s;
   const auto& past = site_.past;
@@ -79,10 +80,13 @@ void judge::admit_sample(lookup& query, const picture& content) {
   auto has_changed = [&](const auto& history) {
     return history.at(contact_end - refresh_time) + 1 < history.size();
   };
-  auto& sample = memory_of(query.host).samples[query.name];
-  if (!query.has_edns && (has_changed(past.data) || has_changed(past.rights)))
-    sample = content;
-  query.has_edns = query.has_edns && content != sample;
+  auto& memory = dns_[{query.host, query.target()}];
+  auto right = right_answer(query, past.data.latest(), past.rights.latest());
+  const bool is_first_query = std::exchange(memory.right, right) != right;
+  if (!query.has_edns &&
+      (is_first_query || has_changed(past.data) || has_changed(past.rights)))
+    memory.samples.insert(content.items);
+  query.has_edns = query.has_edns && !memory.samples.contains(content.items);
 }
 
 void judge::check(sent_lookup request, const answer& received) {

@@ -50,7 +50,10 @@ private:
     std::map<std::string, std::size_t> data;   // by service or key
     std::map<std::string, std::size_t> rights; // by secret
     std::map<std::string, revision_pair> queries; // by description
-    std::map<std::string, picture> samples;       // by service
+  };
+  struct dns_memory {
+    picture right; // at the time of the latest response
+    std::set<std::set<std::string>> samples;
   };
 
   host_memory& memory_of(std::size_t host);
@@ -66,6 +69,8 @@ private:
 
   site& site_;
   std::map<std::size_t, host_memory> hosts_;
+  /// By host and DNS name.
+  std::map<std::pair<std::size_t, std::string>, dns_memory> dns_;
 };
 
 } // namespace praetor::actors::sim::apps
