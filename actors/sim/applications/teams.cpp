@@ -247,8 +247,10 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
                                    describe(key)});
   auto check_again = [=, this, sent = site_.now(),
                       restores = site_.past.restores](const auto& response) {
-    const bool was_prompt =
-        response.status == 200 && site_.now() - sent < 100ms;
+    // The write is small, but the catalog that the agent compares is not.
+    const bool was_prompt = response.status == 200 &&
+                            site_.now() - sent < 100ms &&
+                            !site_.cluster.net().behind_small_mtu;
     if (restores == site_.past.restores)
       site_.cluster.time.after(was_prompt ? 250ms : 1s, [=, this] {
         // A restore may have removed it again.
