@@ -1,5 +1,7 @@
 #include "actors/sim/network.hpp"
 
+#include "actors/serving/rpc/call_duration.hpp"
+
 #include <caf/send.hpp>
 
 namespace praetor::actors::sim {
@@ -32,6 +34,11 @@ private:
   network& by_;
   network::sender whose_;
 };
+
+bool may_block(const caf::type_erased_tuple& content) {
+  return content.size() == 2 && content.match_element<remote_request>(1) &&
+         may_take_long(content.get_as<remote_request>(1));
+}
 
 } // namespace
 
@@ -196,8 +203,8 @@ void network::submit(sender from, std::size_t to, caf::atom_value name,
     one.kind = io::frame_kind::request;
     one.id = next_request_++;
     one.mid = what.mid;
-    requests_.emplace(one.id,
-                      request{from, to, one.to_life, what.sender, what.mid});
+    requests_.emplace(one.id, request{from, to, one.to_life, what.sender,
+                                      what.mid, may_block(what.content())});
   }
   one.bytes.reserve(usual_frame_bytes);
   auto ok = io::append_frame(
@@ -315,6 +322,10 @@ void network::lose(const letter& one) {
   if (one.id > 0)
     fail_later(one.id, time_.now() + some(silence_min, silence_max),
                caf::sec::request_receiver_down);
+  if (auto asked = requests_.find(one.id);
+      asked != requests_.end() && asked->second.is_blocking)
+    way(asked->second.from.server, asked->second.to)
+        .lost_queries.push_back(one.id);
 }
 
 // -- gossip ------------------------------------------------------------------
@@ -420,7 +431,19 @@ void network::answer(std::uint64_t id, sender by, caf::mailbox_element& what) {
   send(std::move(one), io::priority::bulk, what.content());
 }
 
+void network::note_overtaking(const letter& response) {
+  constexpr span refetch_time = 1s;
+  auto& lost = way(response.to, response.from.server).lost_queries;
+  std::erase_if(lost, [this](auto id) { return !requests_.contains(id); });
+  auto& misled_at = stations_[response.to].misled_at;
+  if (!lost.empty())
+    misled_at = time_.now();
+  else if (misled_at && time_.now() - *misled_at > refetch_time)
+    misled_at.reset();
+}
+
 void network::deliver_answer(const letter& one) {
+  note_overtaking(one);
   auto asked = requests_.find(one.id);
   if (asked == requests_.end())
     return;

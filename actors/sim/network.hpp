@@ -69,6 +69,7 @@ struct station {
   bool is_silent = false; // down, and its host does not refuse connections
   /// The number of starts. Messages to an earlier life are lost.
   std::uint64_t life = 0;
+  std::optional<instant> misled_at = {}; // see `network::is_misled`
   std::map<caf::atom_value, caf::strong_actor_ptr> offers;
   /// Events that wait while the node is paused.
   std::deque<timeline::work> held;
@@ -117,6 +118,11 @@ public:
   void clog(std::size_t from, std::size_t to, span delay, instant until);
   bool is_clogged(std::size_t from, std::size_t to) const {
     return time_.now() < way(from, to).clogged_until;
+  }
+  /// Whether a response has overtaken the failure of a lost blocking query of
+  /// this node, which TCP rules out, and contact has not lasted since then.
+  bool is_misled(std::size_t node) const {
+    return stations_[node].misled_at.has_value();
   }
 
   /// Marks a node to which something came. The second function takes the
@@ -189,13 +195,15 @@ private:
     std::uint64_t to_life = 0;
     caf::strong_actor_ptr who;
     caf::message_id mid;
+    bool is_blocking = false;
   };
   struct path {
     bool is_cut = false;
     instant cut_since{};
     span clogged_by{};
     instant clogged_until{};
-    instant last[2]; // arrivals, by lane
+    instant last[2];                              // arrivals, by lane
+    std::vector<std::uint64_t> lost_queries = {}; // blocking ones
   };
   struct letter {
     sender from;
@@ -226,6 +234,7 @@ private:
   void lose(const letter& one);
   void arrive(const letter& one);
   void deliver(const letter& one);
+  void note_overtaking(const letter& response);
   void deliver_answer(const letter& one);
   void fail_later(std::uint64_t id, instant when, caf::sec why);
   void fail(std::uint64_t id, caf::sec why);

@@ -29,10 +29,13 @@ sent_lookup judge::begin(const lookup& query) {
   for (std::size_t server = 0; server < site_.cluster.size(); ++server)
     if (auto state = site_.cluster.at(server).newest())
       lag = std::max(lag, site_.past.lag_of(state->applied, site_.now()));
+  // An agent takes the silence of a view for the absence of changes.
+  const auto seen_data =
+      site_.cluster.net().is_misled(query.host) ? 0 : memory.data[query.name];
   return {query,
           site_.now(),
           site_.now() - lag,
-          {memory.data[query.name], memory.rights[query.token]},
+          {seen_data, memory.rights[query.token]},
           memory.queries[query.describe()],
           memory.era};
 }
