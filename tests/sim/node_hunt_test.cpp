@@ -128,7 +128,7 @@ TEST_CASE("appliers that lag by seconds break no promise" *
 // takes an entry from a follower that has acknowledged it.
 TEST_CASE("storms that once broke a promise break none") {
   spdlog::set_level(spdlog::level::off);
-  for (std::uint64_t seed : {6328, 11548, 300252, 111919}) {
+  for (std::uint64_t seed : {789, 6328, 11548, 300252, 111919}) {
     run_options chosen;
     chosen.world.seed = seed;
     chosen.storm_time = 5s;

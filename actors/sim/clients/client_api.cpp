@@ -124,7 +124,11 @@ void on_watch_answer(client_api_ptr self, const actors::watch_answer& given) {
   auto what = std::move(found->second);
   watching.erase(found);
   told answer;
-  answer.is = given.answer->status == 200 || given.answer->status == 404
+  // A follower that stops following the log ends its waits on purpose.
+  const bool is_ended_early = given.answer->index == what->index &&
+                              self->state.readers->is_lagging_follower();
+  const auto status = given.answer->status;
+  answer.is = (status == 200 || status == 404) && !is_ended_early
                   ? told::done
                   : told::refused;
   answer.index = given.answer->index;
