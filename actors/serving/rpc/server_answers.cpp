@@ -34,7 +34,7 @@ bool accept_lower_index(server_client_ptr self, modify_index min_index,
     return true;
   state.floor = state_index;
   if (state.store)
-    state.store->forget_indexes();
+    state.store->forget_indexes(state.floor);
   return true;
 }
 

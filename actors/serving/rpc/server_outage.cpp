@@ -33,7 +33,7 @@ bool accepts_cluster(server_client_state& state,
   const auto known_index = cluster.known().applied;
   const bool was_open = cluster.has_open_change();
   if (cluster.is_restored_elsewhere(seen))
-    state.store->forget_indexes();
+    state.store->forget_indexes(state.floor);
   const auto verdict = cluster.observe(seen);
   const bool is_rejected = verdict == agent::cluster_verdict::rejected;
   const auto* effect = is_rejected

@@ -109,8 +109,9 @@ public:
                   instant now);
   /// A client has seen the effects of the log up to here.
   void note_shown(modify_index index);
-  /// The servers' indexes have started over.
-  void forget_indexes();
+  /// The servers' indexes may have started over. If they have not, clients have
+  /// seen nothing beyond `floor`.
+  void forget_indexes(modify_index floor);
   void clear();
 
   // -- store_views.cpp: the views keep copies current -------------------------
@@ -245,7 +246,8 @@ private:
   modify_index shown_keys_ = 0;
   modify_index shown_prefixes_ = 0;
   modify_index shown_catalog_ = 0;
-  modify_index shown_forgotten_ = 0; // of topics that have no copy any more
+  modify_index shown_forgotten_ = 0;    // of topics that have no copy any more
+  modify_index shown_before_reset_ = 0; // of any subject
   modify_index state_index_ = 0;
   std::uint32_t era_ = 0; // how often the indexes have started over
 

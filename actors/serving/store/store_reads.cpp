@@ -297,7 +297,8 @@ stored_copy* answer_store::best_copy(const token_state& token,
 modify_index answer_store::subject_index(const store_request& request) {
   const auto& about = request.about;
   const auto* topic = copies_.find(about.topic);
-  const auto own = topic ? topic->seen : shown_forgotten_;
+  const auto own =
+      std::max(topic ? topic->seen : shown_forgotten_, shown_before_reset_);
   if (about.has_key_values)
     return std::max(own, about.is_key_prefix ? shown_keys_ : shown_prefixes_);
   return about.is_service ? own : std::max(own, shown_catalog_);

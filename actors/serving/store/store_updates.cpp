@@ -409,7 +409,7 @@ void answer_store::reset_indexes() {
       copy.topic->seen = std::min(copy.topic->seen, before_reset);
   });
   shown_ = shown_keys_ = shown_prefixes_ = shown_catalog_ = 0;
-  shown_forgotten_ = state_index_ = 0;
+  shown_forgotten_ = shown_before_reset_ = state_index_ = 0;
   ++era_;
   quiet_until_ = {};
   grants_.forget_indexes();
@@ -418,9 +418,10 @@ void answer_store::reset_indexes() {
   wake_by(instant::min());
 }
 
-void answer_store::forget_indexes() {
+void answer_store::forget_indexes(modify_index floor) {
   const std::scoped_lock lock(mutex_);
   reset_indexes();
+  shown_before_reset_ = floor;
 }
 
 void answer_store::clear() {

@@ -278,6 +278,16 @@ TEST_CASE_FIXTURE(host,
   CHECK(plan.subject_index == 9);
 }
 
+TEST_CASE_FIXTURE(host, "a reset lets no server go back behind the floor") {
+  put(web, "instances", 9);
+  answers->forget_indexes(12);
+  CHECK(find(web) == "instances");
+  CHECK(plan.subject_index == 12);
+  answers->forget_indexes(3); // the indexes have indeed started over
+  CHECK(find(web) == "instances");
+  CHECK(plan.subject_index == 3);
+}
+
 TEST_CASE_FIXTURE(host,
                   "a setting extends the outage to default lookups only") {
   settings.outage.serve_default_reads = true;
@@ -499,11 +509,11 @@ TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
   const auto read = begin(web);
   const auto version =
       answers->complete(read, reply("old", 90), now).value_or(view_snapshot());
-  answers->forget_indexes();
+  answers->forget_indexes(0);
   CHECK(answers->allows(read, version, {}, now));
   put("/v1/catalog/service/web", "new", 9);
   CHECK_FALSE(answers->allows(read, version, {}, now));
-  answers->forget_indexes();
+  answers->forget_indexes(0);
   CHECK_FALSE(answers->allows(read, version, {}, now));
   CHECK(find(web) == "none");
   CHECK(find("/v1/catalog/service/web?stale") == "new");
@@ -513,12 +523,12 @@ TEST_CASE_FIXTURE(host, "a second reset keeps the order of copies") {
   const auto* const catalog = "/v1/catalog/service/web?stale";
   put(web, "old", 90);
   put(catalog, "old", 90);
-  answers->forget_indexes();
+  answers->forget_indexes(0);
   for (int second = 0; second < 5; ++second)
     for (const auto& [read, rpc] : answers->take_work(1, now += 1s).reads)
       if (rpc.target.starts_with("/v1/health/"))
         answers->complete(read, reply("new", 9), now);
-  answers->forget_indexes();
+  answers->forget_indexes(0);
   CHECK(find(web) == "new");
   CHECK(find(catalog) == "none");
 }
@@ -528,7 +538,7 @@ TEST_CASE_FIXTURE(host, "a watch from before a restore confirms no copy") {
   put(target, "old", 90);
   auto watch = begin(target);
   answers->begin_fetch(watch, 1, now);
-  answers->forget_indexes();
+  answers->forget_indexes(0);
   put(web, "new", 9);
   for (int second = 0; second < 9; ++second)
     answers->note_contact(now += 1s, std::nullopt);
