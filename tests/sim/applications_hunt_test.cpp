@@ -83,7 +83,8 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a comparison that exceeds the MTU", 5, 10'302'788},
         rare_run{"a view's lost response before an outage", 3, 10'308'521},
         rare_run{"a view's response that exceeds the MTU", 3, 10'310'277},
-        rare_run{"a late reset at a server that is behind", 3, 10'406'633}}) {
+        rare_run{"a late reset at a server that is behind", 3, 10'406'633},
+        rare_run{"a renewal at a paused server", 3, 10'601'421}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

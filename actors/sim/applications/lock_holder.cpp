@@ -5,6 +5,17 @@
 #include <fmt/core.h>
 
 namespace praetor::actors::sim::apps {
+namespace {
+
+// Unlike `link`, the simulated network does not time out on a paused node.
+bool has_paused_server(world& cluster) {
+  for (std::size_t server = 0; server < cluster.size(); ++server)
+    if (cluster.at(server).is_paused())
+      return true;
+  return false;
+}
+
+} // namespace
 
 void lock_holder::write(const std::string& target, const std::string& body,
                         const response_handler& on_success) {
@@ -23,7 +34,8 @@ void lock_holder::write(const std::string& target, const std::string& body,
               if (response.status == 404)
                 session_.clear();
               if (site_.now() - sent.sent >= request.timeout &&
-                  !site_.cluster.agent_at(host_).is_paused())
+                  !site_.cluster.agent_at(host_).is_paused() &&
+                  !has_paused_server(site_.cluster))
                 site_.note("progress", {"a write got no response", target});
               end_round(false);
             });
