@@ -188,7 +188,8 @@ void answer_store::encode(std::string& bytes, instant now) {
     output.varint(number->second);
   });
   output.bytes("");
-  for (auto index : {shown_keys_, shown_catalog_, forgotten})
+  for (auto index :
+       {shown_keys_, shown_catalog_, forgotten, shown_before_reset_})
     output.varint(index);
   lock.unlock();
   for (auto& content : contents)
@@ -220,6 +221,7 @@ bool answer_store::decode_copies(byte_reader& input, int format,
   }
   for (auto* index : {&shown_keys_, &shown_catalog_, &shown_forgotten_})
     *index = format == 1 ? state_index_ : input.varint();
+  shown_before_reset_ = format == 1 ? 0 : input.varint();
   shown_prefixes_ = shown_keys_; // the file may lack the keys
   shown_ = state_index_;
   std::vector<saved_content> contents;

@@ -421,7 +421,7 @@ void answer_store::reset_indexes() {
 void answer_store::forget_indexes(modify_index floor) {
   const std::scoped_lock lock(mutex_);
   reset_indexes();
-  shown_before_reset_ = floor;
+  shown_before_reset_ = state_index_ = floor;
 }
 
 void answer_store::clear() {

@@ -288,6 +288,18 @@ TEST_CASE_FIXTURE(host, "a reset lets no server go back behind the floor") {
   CHECK(plan.subject_index == 3);
 }
 
+TEST_CASE_FIXTURE(host, "the floor of a reset outlasts a restart") {
+  put(web, "instances", 9);
+  answers->forget_indexes(12);
+  save();
+  start();
+  CHECK(answers->state_index() == 12);
+  CHECK(find(web) == "instances");
+  CHECK(plan.subject_index == 12);
+  CHECK(find("/v1/kv/unread?stale") == "none");
+  CHECK(plan.subject_index == 12);
+}
+
 TEST_CASE_FIXTURE(host,
                   "a setting extends the outage to default lookups only") {
   settings.outage.serve_default_reads = true;
