@@ -115,9 +115,12 @@ void when_known(const open_request& to, const serving_parts& with,
     return act();
   if (with.measures_requests())
     act = measure_resolution(with, token, std::move(act));
+  // This comes first: in a secondary datacenter, a token that is deleted while
+  // `act` waits is denied only if this loop has seen that it was local.
+  const bool has_rights = static_cast<bool>(rights_of(with, token));
   if (with.access->must_ask(token))
     return resolve_remotely(to, with, token, std::move(act));
-  if (with.access->rules().asks_others || rights_of(with, token))
+  if (has_rights || with.access->rules().asks_others)
     return act();
   when_fresh(to, with, {},
              [to, &with, act = std::move(act)] { when_begun(to, with, act); });

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Auth methods, binding rules and local tokens in federated datacenters."""
 
+import signal
+
 from acl_setup import ACL, create, server
 from cluster import Cluster
 from jwt_issuer import AS_ROOT, ROOT, Issuer, add_method, login
@@ -11,6 +13,7 @@ from node import (
     equal,
     has_enrollment,
     main,
+    read_answer,
     test,
     until,
 )
@@ -130,6 +133,30 @@ def outage(binary, home):
     contains(leader.start().http("GET", "/v1/acl/token/self", None,
                                  holder(token)).text, "ACL not found")
     equal(status_of(leader, first), 200)
+
+
+@test("a follower denies a token whose logout it applies during the read")
+def late_logout(binary, home):
+    issuer, primary = Issuer(home, "key"), server(binary, home, "dc1")
+    servers = Cluster(binary, home, config={
+        "datacenter": "dc2", "primary_datacenter": "dc1",
+        "retry_join_wan": [primary.address], "acl": ACL | REPLICA})
+    leader = servers.leader()
+    follower = servers.others(leader)[0]
+    await_replication(leader)
+    add_method(leader, method(issuer)).ok()
+    # The request and the logout race when the follower resumes.
+    for _ in range(30):
+        token = new_login(leader, issuer)
+        with follower.connect() as connection:
+            follower.get("/v1/catalog/nodes", headers=AS_ROOT)
+            follower.send(signal.SIGSTOP)
+            leader.http("POST", "/v1/acl/logout", None, holder(token)).ok()
+            connection.sendall(
+                f"GET /v1/catalog/nodes?token={token['SecretID']} HTTP/1.1\r\n"
+                "Host: follower\r\n\r\n".encode())
+            follower.send(signal.SIGCONT)
+            equal(read_answer(connection)[0], 403)
 
 
 def check_failover(node, token, datacenter, remote):
