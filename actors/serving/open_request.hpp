@@ -27,6 +27,8 @@ public:
   virtual bool take_outcome(std::uint64_t, const model::outcome&) {
     return false;
   }
+  /// The write may take effect from now on, so it must not be repeated.
+  virtual void begin_write(std::uint64_t) {}
   /// Has `blocking_queries` answer when that changes, or its time is over.
   virtual void wait(std::uint64_t number,
                     std::shared_ptr<const http::read_action> asked) = 0;
@@ -64,6 +66,7 @@ struct open_request {
   bool take_outcome(const model::outcome& outcome) const {
     return from->take_outcome(number, outcome);
   }
+  void begin_write() const { from->begin_write(number); }
   void wait(std::shared_ptr<const http::read_action> asked) const {
     from->wait(number, std::move(asked));
   }

@@ -262,6 +262,7 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
+  to.begin_write();
   auto lease = admit_write(with, asked.command, to.account());
   if (!lease)
     return refuse(to, lease.failure());
@@ -322,12 +323,13 @@ void execute(const open_request& to, const serving_parts& with,
     return send_write(to, with, std::move(asked));
   // Consul also knows the tokens that the replica does not have yet.
   if (send_home(to, with, asked))
-    return;
+    return to.begin_write();
   auto kept = std::make_shared<http::write_action>(std::move(asked));
   if (!with.access) // a follower may not have the current config entries yet
     return when_fresh(to, with, {},
                       [=, &with] { send_write(to, with, std::move(*kept)); });
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
+    to.begin_write();
     auto newest = with.readers->newest();
     if (auto no = storage::refused(
             *newest, *who, kept->command,

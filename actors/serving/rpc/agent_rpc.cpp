@@ -116,20 +116,16 @@ void with_author(const open_request& call, rpc_server_ptr self,
 // A command that waited for a leader could undo what its agent has since sent
 // to another server. So it waits here, where the agent can withdraw it.
 void with_leader(const open_request& call, rpc_server_ptr self,
-                 const proposal& command, const std::function<void()>& then) {
+                 const std::function<void()>& then) {
   auto& with = *self->state.with;
   const auto& source = with.readers->source();
   if (source.is_lagging_follower() || source.raft.is_backlogged() ||
       (source.raft.is_current(with.time->now()) &&
        source.raft.current_leadership()->leader_known))
     return then();
-  auto& waiting = self->state.calls.at(call.number);
-  waiting.awaits_leader = true;
-  if (self->state.numbers.emplace(ticket_of(command), call.number).second)
-    waiting.ticket = ticket_of(command);
+  self->state.calls.at(call.number).awaits_leader = true;
   when_fresh(call, with, {}, [=] {
-    self->state.numbers.erase(
-        std::exchange(self->state.calls.at(call.number).ticket, 0));
+    self->state.calls.at(call.number).awaits_leader = false;
     then();
   });
 }
@@ -217,7 +213,12 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
       });
   if (!call)
     return promise;
-  self->state.calls.at(call->number).on_outcome = conclude;
+  auto& opened = self->state.calls.at(call->number);
+  opened.on_outcome = conclude;
+  opened.awaits_state = true;
+  if (const auto ticket = ticket_of(command);
+      self->state.numbers.emplace(ticket, call->number).second)
+    opened.ticket = ticket;
   if (!logged || !is_agent_command(logged->what)) {
     refuse(*call, permission_denied(
                       "an agent may not send this type of write to a server"));
@@ -245,7 +246,7 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
       execute(*call, with, std::move(*write));
   };
   with_author(*call, self, *logged, credentials,
-              [=] { with_leader(*call, self, command, run); });
+              [=] { with_leader(*call, self, run); });
   return promise;
 }
 

@@ -111,8 +111,13 @@ public:
     calls.at(number).written_at = outcome.index;
     if (!calls.at(number).on_outcome)
       return false;
+    self_->state.numbers.erase(calls.at(number).ticket);
     calls.extract(number).mapped().on_outcome(outcome);
     return true;
+  }
+  void begin_write(std::uint64_t number) override {
+    if (is_awaited(number))
+      self_->state.calls.at(number).awaits_state = false;
   }
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
@@ -231,6 +236,7 @@ void execute_here(rpc_server_ptr self, const open_request& to,
   auto& with = *self->state.with;
   auto& source = with.readers->source();
   auto* write = std::get_if<http::write_action>(&action);
+  self->state.calls.at(to.number).awaits_state = write != nullptr;
   if (write && !source.raft.is_leader() &&
       !source.raft.current_leadership()->leader_known)
     execute_with_leader(self, to, std::move(*write));
@@ -373,10 +379,15 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
   if (found == state.numbers.end())
     return;
   auto number = found->second;
-  if (state.calls.at(number).awaits_leader)
+  const auto& call = state.calls.at(number);
+  // A current server is about to propose the write, whose client may just have
+  // disconnected. Returning it would make the agent leave this server.
+  if (call.awaits_leader ||
+      (call.awaits_state &&
+       !state.with->readers->source().is_current(state.with->time->now())))
     return pass_on(self, number, sent_elsewhere());
   // A write that has begun cannot be cancelled, so its outcome is reported.
-  if (state.calls.at(number).is_write && !state.calls.at(number).asked)
+  if (call.on_outcome || (call.is_write && !call.asked))
     return;
   cancel_call(self, number,
               http::error_reply(

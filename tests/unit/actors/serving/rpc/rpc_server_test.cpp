@@ -1,6 +1,7 @@
 #include "actors/serving/rpc/server_client.hpp"
 
 #include "actors/base/client_memory.hpp"
+#include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "tests/unit/actors/portal_world.hpp"
 #include "tests/unit/dns/packets.hpp"
@@ -148,6 +149,73 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   CHECK(write->value->failure.code ==
         (is_withdrawn ? errc::no_leader : errc::ok));
   CHECK(raft.commands.empty() == is_withdrawn);
+}
+
+/// A follower with ACLs, which authorizes a write once `catch_up` is called.
+struct authorizing_follower : rpc_server_fixture {
+  const std::string secret = "11111111-2222-4333-8444-555555555555";
+  access_control access{
+      {}, std::make_shared<token_store>(own_tokens()), &world.time};
+  caf::typed_response_promise<read_index_reply> read_index;
+
+  authorizing_follower() {
+    serving.access = &access;
+    const model::acl_token token{"11111111-2222-4333-8444-55555555555a",
+                                 secret};
+    REQUIRE(raft.put(model::acl_change{model::acl_token_put{token}}).accepted);
+    raft.commands.clear();
+    raft.readers->raft.set_lease(std::nullopt, {});
+    raft.readers->raft.set_complete_at(world.time.now(), 1s);
+    serving.cluster =
+        world.stand_in<cluster_client_actor>([&](caf::event_based_actor* self) {
+          return caf::message_handler{[&, self](at::read, read_mode) {
+            return read_index = self->make_response_promise<read_index_reply>();
+          }};
+        });
+  }
+  void catch_up() {
+    const auto gateway = std::exchange(serving.cluster, raft.gate());
+    world.inside(gateway, [&] {
+      read_index.deliver(read_index_reply{{errc::ok, {}}, {}});
+    });
+  }
+};
+
+TEST_CASE_FIXTURE(authorizing_follower,
+                  "a follower returns a withdrawn write only if it is behind") {
+  const auto command = tests::encoded(tests::register_node("web1"));
+  const auto sync = world.ask<model::outcome>(
+      there, at::propose::value, command, agent_credentials{secret, secret});
+  const auto write = ask("PUT", "/v1/kv/a?token=" + secret, "1", 7);
+  REQUIRE(sync->pending());
+  REQUIRE(write->pending());
+  auto wanted = errc::ok;
+  SUBCASE("it is behind") {
+    world.pass(1s);
+    wanted = errc::no_leader;
+  }
+  SUBCASE("it is current") {}
+  for (const auto ticket : {ticket_of(command), std::uint64_t{7}})
+    world.tell(there, at::unwatch::value, ticket);
+  CHECK(sync->pending() == (wanted == errc::ok));
+  CHECK(write->pending() == (wanted == errc::ok));
+  catch_up();
+  CHECK(write->value.value().failure.code == wanted);
+  CHECK(raft.commands.empty() == (wanted != errc::ok));
+}
+
+TEST_CASE_FIXTURE(authorizing_follower, "a proposed write is never returned") {
+  const auto command = tests::encoded(tests::register_node("web1"));
+  const auto sync = world.ask<model::outcome>(
+      there, at::propose::value, command, agent_credentials{secret, secret});
+  raft.holds = true;
+  catch_up();
+  world.pass(1s);
+  world.tell(there, at::unwatch::value, ticket_of(command));
+  CHECK(sync->pending());
+  raft.release();
+  CHECK(sync->value.value().failure.code == errc::ok);
+  world.tell(there, at::unwatch::value, ticket_of(command));
 }
 
 TEST_CASE_FIXTURE(
