@@ -177,6 +177,20 @@ std::uint64_t ticket_of(const proposal& command) {
   return fnv1a(*command.data) | 1U;
 }
 
+// A current server is about to propose the write, whose client may just have
+// disconnected. Returning it would make the agent leave this server.
+bool accepts_withdrawal(rpc_server_ptr self,
+                        const rpc_server_state::call& write) {
+  constexpr span recheck_delay = std::chrono::milliseconds(250);
+  const auto& with = *self->state.with;
+  if (write.awaits_leader || !write.awaits_state)
+    return write.awaits_leader;
+  if (!with.readers->source().is_current(with.time->now()))
+    return true;
+  with.time->remind(self, recheck_delay, at::unwatch::value, write.ticket);
+  return false;
+}
+
 error publish_slice(published_state& into, const node_slice& given) {
   // An unknown agent token reads nothing. Services have tokens of their own, so
   // they must be registered all the same.

@@ -26,5 +26,9 @@ error publish_slice(published_state& into, const node_slice& given);
 
 /// An agent withdraws its command with `at::unwatch` and this ticket.
 std::uint64_t ticket_of(const proposal& command);
+/// Whether to return the write to the agent that withdraws it. If that may
+/// change, the withdrawal arrives again later.
+bool accepts_withdrawal(rpc_server_ptr self,
+                        const rpc_server_state::call& write);
 
 } // namespace praetor::actors

@@ -116,8 +116,12 @@ public:
     return true;
   }
   void begin_write(std::uint64_t number) override {
-    if (is_awaited(number))
-      self_->state.calls.at(number).awaits_state = false;
+    if (!is_awaited(number))
+      return;
+    auto& call = self_->state.calls.at(number);
+    call.awaits_state = false;
+    if (call.on_outcome) // a repetition of the command has the same ticket
+      self_->state.numbers.erase(std::exchange(call.ticket, 0));
   }
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
@@ -380,11 +384,7 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
     return;
   auto number = found->second;
   const auto& call = state.calls.at(number);
-  // A current server is about to propose the write, whose client may just have
-  // disconnected. Returning it would make the agent leave this server.
-  if (call.awaits_leader ||
-      (call.awaits_state &&
-       !state.with->readers->source().is_current(state.with->time->now())))
+  if (accepts_withdrawal(self, call))
     return pass_on(self, number, sent_elsewhere());
   // A write that has begun cannot be cancelled, so its outcome is reported.
   if (call.on_outcome || (call.is_write && !call.asked))

@@ -204,6 +204,16 @@ TEST_CASE_FIXTURE(authorizing_follower,
   CHECK(raft.commands.empty() == (wanted != errc::ok));
 }
 
+TEST_CASE_FIXTURE(authorizing_follower,
+                  "it also returns the write if it falls behind later") {
+  const auto write = ask("PUT", "/v1/kv/a?token=" + secret, "1", 7);
+  world.tell(there, at::unwatch::value, std::uint64_t{7});
+  world.pass(500ms);
+  CHECK(write->pending());
+  world.pass(1s);
+  CHECK(write->value.value().failure.code == errc::no_leader);
+}
+
 TEST_CASE_FIXTURE(authorizing_follower, "a proposed write is never returned") {
   const auto command = tests::encoded(tests::register_node("web1"));
   const auto sync = world.ask<model::outcome>(
