@@ -322,10 +322,6 @@ void network::lose(const letter& one) {
   if (one.id > 0)
     fail_later(one.id, time_.now() + some(silence_min, silence_max),
                caf::sec::request_receiver_down);
-  if (auto asked = requests_.find(one.id);
-      asked != requests_.end() && asked->second.is_blocking)
-    way(asked->second.from.server, asked->second.to)
-        .lost_queries.push_back(one.id);
 }
 
 // -- gossip ------------------------------------------------------------------
@@ -431,26 +427,29 @@ void network::answer(std::uint64_t id, sender by, caf::mailbox_element& what) {
   send(std::move(one), io::priority::bulk, what.content());
 }
 
-void network::note_overtaking(const letter& response) {
+void network::note_overtaking(const letter& response, bool is_read) {
   constexpr span refetch_time = 1s;
   auto& lost = way(response.to, response.from.server).lost_queries;
   std::erase_if(lost, [this](auto id) { return !requests_.contains(id); });
-  auto& misled_at = stations_[response.to].misled_at;
+  auto& until = stations_[response.to].misled_until;
   if (!lost.empty())
-    misled_at = time_.now();
-  else if (misled_at && time_.now() - *misled_at > refetch_time)
-    misled_at.reset();
+    until = instant::max();
+  else if (until && is_read && time_.now() > *until)
+    until.reset();
+  else if (until && is_read)
+    until = std::min(*until, time_.now() + refetch_time);
 }
 
 void network::deliver_answer(const letter& one) {
-  note_overtaking(one);
   auto asked = requests_.find(one.id);
   if (asked == requests_.end())
-    return;
+    return note_overtaking(one, false);
   auto payload = std::string_view(one.bytes.data(), one.bytes.size())
                      .substr(io::frame_header_bytes);
   auto what = io::read_payload(system_, one.kind, payload);
   PRAETOR_ASSERT(what);
+  note_overtaking(one, what->match_elements<remote_reply>() &&
+                           what->get_as<remote_reply>(0).is_read);
   trace_.line(time_.now(), [&] {
     return std::to_string(one.from.server) + ">" + std::to_string(one.to) +
            " answer " + caf::to_string(*what);
@@ -464,6 +463,8 @@ void network::fail_later(std::uint64_t id, instant when, caf::sec why) {
   auto asked = requests_.find(id);
   if (asked == requests_.end())
     return;
+  if (const auto& lost = asked->second; lost.is_blocking)
+    way(lost.from.server, lost.to).lost_queries.push_back(id);
   at_server(asked->second.from.server, when,
             [this, id, why] { fail(id, why); });
 }

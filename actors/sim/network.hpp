@@ -69,7 +69,7 @@ struct station {
   bool is_silent = false; // down, and its host does not refuse connections
   /// The number of starts. Messages to an earlier life are lost.
   std::uint64_t life = 0;
-  std::optional<instant> misled_at = {}; // see `network::is_misled`
+  std::optional<instant> misled_until = {}; // see `network::is_misled`
   std::map<caf::atom_value, caf::strong_actor_ptr> offers;
   /// Events that wait while the node is paused.
   std::deque<timeline::work> held;
@@ -122,7 +122,7 @@ public:
   /// Whether a response has overtaken the failure of a lost blocking query of
   /// this node, which TCP rules out, and contact has not lasted since then.
   bool is_misled(std::size_t node) const {
-    return stations_[node].misled_at.has_value();
+    return stations_[node].misled_until.has_value();
   }
 
   /// Marks a node to which something came. The second function takes the
@@ -234,7 +234,7 @@ private:
   void lose(const letter& one);
   void arrive(const letter& one);
   void deliver(const letter& one);
-  void note_overtaking(const letter& response);
+  void note_overtaking(const letter& response, bool is_read);
   void deliver_answer(const letter& one);
   void fail_later(std::uint64_t id, instant when, caf::sec why);
   void fail(std::uint64_t id, caf::sec why);
