@@ -111,12 +111,31 @@ void judge::check(sent_lookup request, const answer& received) {
     blame(request, received, admitted);
     return;
   }
+  check_lost_access(query, received.content);
   if (!is_same_era)
     return;
   auto& rights = memory.rights[query.token];
   rights = std::max(rights, shown->rights);
   if (may_read(past.rights[shown->rights], query))
     memory.data[query.name] = std::max(memory.data[query.name], shown->data);
+}
+
+// An answer may combine old permissions with old data, but not with new data.
+void judge::check_lost_access(const lookup& query, const picture& content) {
+  const auto& past = site_.past;
+  if (content.items.empty() || query.kind == endpoint::service_list)
+    return;
+  auto rights = past.rights.size() - 1;
+  while (rights > 0 && !may_read(past.rights[rights], query))
+    --rights;
+  if (rights + 1 == past.rights.size())
+    return;
+  const auto oldest = explain(query, content, {});
+  if (oldest && oldest->data > past.data.at(past.rights.end_of(rights) + 1ns))
+    site_.note(
+        "permissions",
+        {"a token sees a change from after it lost access",
+         fmt::format("{} gave {}", query.describe(), content.describe())});
 }
 
 void judge::check_query_order(const sent_lookup& request,

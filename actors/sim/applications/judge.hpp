@@ -63,6 +63,7 @@ private:
   instant admitted_time(const sent_lookup& request,
                         const answer& received) const;
   void admit_sample(lookup& query, const picture& content);
+  void check_lost_access(const lookup& query, const picture& content);
   void check_query_order(const sent_lookup& request, const answer& received);
   void blame(const sent_lookup& request, const answer& received,
              revision_pair admitted);

@@ -22,6 +22,8 @@ public:
   std::size_t at(instant time) const {
     return std::ranges::lower_bound(ends_, time) - ends_.begin();
   }
+  /// When a revision other than the latest was replaced.
+  instant end_of(std::size_t number) const { return ends_[number]; }
   /// False if the value is unchanged.
   bool append(instant now, Value value) {
     if (value == latest())
