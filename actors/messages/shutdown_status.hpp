@@ -18,7 +18,7 @@ public:
   bool is_leaving() const { return leaving_.load(std::memory_order_acquire); }
 
   void set_draining() { draining_.store(true); }
-  /// True once this server redirects RPCs to the remaining servers.
+  /// True once this server redirects RPCs, or any node closes its connections.
   bool is_draining() const { return draining_.load(); }
 
   /// Adjusts the number of forwarded writes in progress. A write is counted

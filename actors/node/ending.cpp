@@ -140,6 +140,7 @@ void node::stop() {
     self->request(parts.serving.own, stop_time_max, at::stop::value)
         .receive([](bool) {}, [](caf::error&) {});
   }
+  parts.core.readers->shutdown.set_draining();
   parts.carrier->stop();
   for (auto& one : parts.loops)
     one->stop();

@@ -206,6 +206,8 @@ void discard_if_revoked(server_client_ptr self) {
 }
 
 void report_outage(server_client_ptr self) {
+  if (self->state.readers->shutdown.is_draining()) // it has closed the links
+    return;
   auto& outage = self->state.outage;
   const auto level = self->state.selector.level();
   const bool is_down = level == service_level::none;
