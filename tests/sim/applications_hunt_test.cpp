@@ -84,7 +84,11 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a view's lost response before an outage", 3, 10'308'521},
         rare_run{"a view's response that exceeds the MTU", 3, 10'310'277},
         rare_run{"a late reset at a server that is behind", 3, 10'406'633},
-        rare_run{"a renewal at a paused server", 3, 10'601'421}}) {
+        rare_run{"a renewal at a paused server", 3, 10'601'421},
+        rare_run{"a write at a follower that cannot catch up", 3, 11'200'001},
+        rare_run{"a view at a server that crashes silently", 3, 11'300'794},
+        rare_run{"old permissions from a server that was behind", 3,
+                 11'701'977}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -71,8 +71,7 @@ bool accept_facts(server_client_ptr self, const server_client_state::job& job,
   save_soon(self);
   const bool has_latest_rights =
       state.store->note_reply(token, facts, state.time->now());
-  if (!has_latest_rights && job.plan.subject_index &&
-      state.outage.are_servers_behind)
+  if (!has_latest_rights && job.is_below_floor)
     return false;
   if (job.plan.sent_for != request_plan::purpose::client)
     return true;

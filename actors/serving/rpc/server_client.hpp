@@ -107,10 +107,11 @@ struct server_client_state : server_client_parts {
     std::function<void(const std::shared_ptr<job>&)> send;
     std::function<void(error)> give_up;
     request_plan plan;
-    instant wait_until{};       // of a blocking query that has a copy
-    modify_index min_index = 0; // of its latest attempt
-    bool is_stale = false;      // there, because of `plan.may_be_stale`
-    bool takes_copy = false;    // set before `give_up`
+    instant wait_until{};        // of a blocking query that has a copy
+    modify_index min_index = 0;  // of its latest attempt
+    bool is_below_floor = false; // there, because all servers were behind
+    bool is_stale = false;       // there, because of `plan.may_be_stale`
+    bool takes_copy = false;     // set before `give_up`
   };
   using job_ptr = std::shared_ptr<job>;
   /// A request that a server has not responded to yet.

@@ -205,7 +205,9 @@ request_terms terms_for(server_client_state& state,
                              agent::server_selector::search_patience &&
                          state.selector.expects_current(state.time->now());
   job.min_index = state.floor;
-  if (state.outage.are_servers_behind && job.plan.subject_index)
+  job.is_below_floor =
+      state.outage.are_servers_behind && job.plan.subject_index;
+  if (job.is_below_floor)
     job.min_index = std::min(job.min_index, *job.plan.subject_index);
   if (!state.store)
     return {job.min_index};
