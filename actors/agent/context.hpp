@@ -79,6 +79,8 @@ struct agent_context {
   /// Whether a client agent knows right now that no server has a leader.
   /// `at::lead` reports only outages that outlast an election.
   std::function<bool()> is_in_outage = [] { return false; };
+  /// Called when a request has replaced one of `tokens`.
+  std::function<void(const own_tokens&)> on_new_tokens = [](auto&) {};
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
   std::shared_ptr<node_usage> usage; // null in tests
   /// Null if the configuration is never reloaded.

@@ -45,6 +45,7 @@ agent_reply set_token(agent_ptr self, const http::agent::set_token& asked) {
   }
   next.*slot = asked.secret;
   context.tokens->set(next);
+  context.on_new_tokens(next);
   self->state.core.set_tokens(tokens_of(context));
   log::info("agent: Updated agent's ACL token");
   auto done = answer_later(self);

@@ -6,8 +6,10 @@
 #include "protocol/base/ids.hpp"
 #include "protocol/base/time.hpp"
 
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace praetor::actors {
 
@@ -18,6 +20,20 @@ struct token_grant {
 
   std::uint64_t rights = revoked;
   std::optional<span> lifetime = {}; // of a token that expires
+};
+
+/// Names a token whose secret the agent has lost in a restart, in order to
+/// refresh a copy. It is no credential: the server requires a witness, which is
+/// a token that may itself see the whole result.
+struct hashed_token {
+  static constexpr std::size_t witnesses_max = 8;
+  static constexpr std::size_t node_id_bytes_max = 64;
+  static constexpr int refused_status = 401;
+
+  std::string node_id = {};
+  std::string digest = {};                 // see `token_digest`
+  std::uint32_t topic = 0;                 // of its notices; 0: unknown
+  std::vector<std::string> witnesses = {}; // their secrets
 };
 
 enum class server_tag : std::uint32_t {};
@@ -33,6 +49,7 @@ struct request_terms {
   bool requires_current = false;
   std::uint64_t held_body = 0; // the `body_tag` of the sender's copy
   std::string service = {};    // that a DNS query is about
+  std::shared_ptr<const hashed_token> hashed = {};
 };
 
 /// All indexes are those of the Raft log.
@@ -46,6 +63,8 @@ struct reply_facts {
   modify_index changed_at = 0;
   modify_index ahead = 0;    // by which the indexes that clients see are higher
   bool is_unchanged = false; // the body is omitted, because the sender has it
+  /// Set if the reply, with its grant, is for the request's `hashed_token`.
+  std::optional<std::uint32_t> token_topic = {};
 
   // -- set by a client agent
   modify_index min_index = 0; // of the request
@@ -68,6 +87,7 @@ struct request_plan {
   /// Without a leader, a server may respond if it has reached this index.
   std::optional<modify_index> subject_index = {};
   std::uint64_t held_body = 0;
+  std::shared_ptr<const hashed_token> hashed = {};
 
   friend bool operator==(const request_plan&, const request_plan&) = default;
 };

@@ -48,9 +48,11 @@ void node_services::configure(const agent_config& config,
                                    config.checks_policy.discard_output,
                                    std::move(saved)});
   dns.configure(config);
-  if (store_)
-    store_->set_dns(make_dns_settings(config, config.node_name),
-                    access.tokens ? dns_secret(*access.tokens->now()) : "");
+  if (store_) {
+    store_->set_dns(make_dns_settings(config, config.node_name));
+    if (access.tokens)
+      store_->set_dns_token(dns_secret(*access.tokens->now()));
+  }
   limit_->burst = config.limits.rpc_max_burst;
   limit_->rate = config.limits.rpc_rate;
   limit_->timeout = config.limits.rpc_client_timeout;
@@ -87,10 +89,14 @@ void node_services::spawn_agent(const node_environment& environment) {
   };
   context->dns_responder = [this] { return dns.responder; };
   context->rpc_server = [this] { return rpc_server; };
-  if (store_)
+  if (store_) {
     context->is_in_outage = [store = store_] {
       return store->level() != agent::service_level::full;
     };
+    context->on_new_tokens = [store = store_](const own_tokens& tokens) {
+      store->set_dns_token(dns_secret(tokens));
+    };
+  }
   environment.equip_agent(*context);
   datacenters_ = context->datacenters;
   own = io::spawn_main(*environment.system, first.loop, agent,

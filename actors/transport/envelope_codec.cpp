@@ -13,6 +13,7 @@ namespace {
 constexpr std::string_view min_index_header = "X-Praetor-Min-Index";
 constexpr std::string_view state_index_header = "X-Praetor-State-Index";
 constexpr std::string_view grant_header = "X-Praetor-Grant";
+constexpr std::string_view token_topic_header = "X-Praetor-Token-Topic";
 // The values of these two are binary, and short enough not to be allocated.
 constexpr std::string_view terms_header = "X-Praetor-Terms";
 constexpr std::string_view facts_header = "X-Praetor-Facts";
@@ -63,6 +64,24 @@ void read_facts(byte_reader& input, reply_facts& facts) {
   facts.is_unchanged = input.boolean();
 }
 
+void write_hashed_token(byte_writer& output, const hashed_token& token) {
+  output.bytes(token.node_id);
+  output.bytes(token.digest);
+  output.u32(token.topic);
+  for (const auto& witness : token.witnesses)
+    output.bytes(witness);
+}
+
+std::shared_ptr<const hashed_token> read_hashed_token(byte_reader& input) {
+  hashed_token token{input.bytes(), input.bytes(), input.u32()};
+  while (!input.at_end() && !input.failed() &&
+         token.witnesses.size() < hashed_token::witnesses_max)
+    token.witnesses.push_back(input.bytes());
+  if (input.failed() || token.node_id.size() > hashed_token::node_id_bytes_max)
+    return nullptr;
+  return std::make_shared<const hashed_token>(std::move(token));
+}
+
 auto take_prefixed(dns::settings& rules, std::string_view prefix) {
   auto& keys = rules.service_ttl;
   auto found = keys.lower_bound(prefix);
@@ -103,6 +122,8 @@ void seal(remote_request& request, const request_terms& terms) {
   output.u32(static_cast<std::uint32_t>(*terms.server));
   output.boolean(terms.requires_current);
   output.u64(terms.held_body);
+  if (terms.hashed)
+    write_hashed_token(output, *terms.hashed);
 }
 
 request_terms terms_of(const remote_request& request, server_tag own) {
@@ -118,6 +139,7 @@ request_terms terms_of(const remote_request& request, server_tag own) {
       terms.server = own;
       terms.requires_current = input.boolean();
       terms.held_body = input.u64();
+      terms.hashed = input.at_end() ? nullptr : read_hashed_token(input);
     }
   }
   return terms;
@@ -182,6 +204,9 @@ void seal(remote_reply& reply) {
   if (facts.state_index)
     headers.push_back(
         {std::string(state_index_header), std::to_string(*facts.state_index)});
+  if (facts.token_topic)
+    headers.push_back(
+        {std::string(token_topic_header), std::to_string(*facts.token_topic)});
   if (facts.read_from > 0) {
     headers.push_back({std::string(facts_header), {}});
     write_facts(byte_writer(headers.back().value), facts);
@@ -196,6 +221,9 @@ void unseal(remote_reply& reply) {
       facts.state_index = read_index(header.value);
     else if (header.name == grant_header)
       facts.grant = read_grant(header.value);
+    else if (header.name == token_topic_header)
+      facts.token_topic =
+          static_cast<std::uint32_t>(read_index(header.value).value_or(0));
     else if (byte_reader input(header.value); header.name == facts_header)
       read_facts(input, facts);
     else

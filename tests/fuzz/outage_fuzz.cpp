@@ -30,6 +30,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   reply.headers = {{"X-Praetor-Grant", input},
                    {"X-Praetor-Facts", input},
                    {"X-Praetor-Terms", input},
+                   {"X-Praetor-Terms", std::string(13, '\0') + input},
+                   {"X-Praetor-Token-Topic", input},
                    {std::string(other_token_header), input}};
   (void)read_server_status(reply);
   (void)other_tokens_in(reply.headers);

@@ -1,13 +1,20 @@
 #include "actors/serving/rpc/rpc_server.hpp"
 
+#include "actors/base/client_memory.hpp"
 #include "actors/base/sender.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/execute.hpp"
 #include "actors/serving/rpc/call_duration.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
+#include "actors/serving/rpc/monotonic_reads.hpp"
+#include "actors/serving/store/store_request.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/transport/envelope_codec.hpp"
 #include "http/options.hpp"
 #include "http/routes/bodies.hpp"
+#include "http/routes/router.hpp"
+#include "http/uri.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -25,7 +32,79 @@ bool is_limited_by_sender(const serving_parts& with,
   return who && (!*who || (*who)->allows_any_write());
 }
 
+// Nothing unless the request reads this datacenter's catalog or keys, at once.
+std::optional<model::read_query> refreshed_query(rpc_server_state& server,
+                                                 const remote_request& origin) {
+  const auto stored =
+      store_request_of(origin, server.with->node_context->datacenter);
+  auto request = request_of(origin);
+  if (!stored || stored->about.topic == notices::topic::none ||
+      !origin.body.empty() || !http::read_target(request))
+    return std::nullopt;
+  auto routed = http::dispatch(request, context_of(server, origin), "");
+  auto* read = std::get_if<http::read_action>(&routed.what);
+  if (read == nullptr || read->options.index > 0)
+    return std::nullopt;
+  return std::move(read->query);
+}
+
 } // namespace
+
+std::optional<open_request>
+begin_call(rpc_server_ptr self, model::author requester,
+           std::function<void(remote_reply)> deliver, bool is_urgent) {
+  auto& state = self->state;
+  const auto running = state.calls.size() - state.waiting_calls;
+  if (running >= remote_requests_max && // avoids the ledger's lock
+      running >=
+          queued_requests_limit(remote_requests_max) * (is_urgent ? 2 : 1)) {
+    deliver(error_reply_of(429, "too many forwarded requests: the limit of " +
+                                    std::to_string(running) + " is reached"));
+    return std::nullopt;
+  }
+  state.with->count_request(request_counter::rpc);
+  auto number = state.next_number++;
+  auto& opened = state.calls[number];
+  opened.by = std::move(requester);
+  opened.deliver = std::move(deliver);
+  return open_request{state.answers.get(), number};
+}
+
+std::optional<remote_reply> admit_hashed_token(rpc_server_state& server,
+                                               remote_request& origin,
+                                               const request_terms& terms) {
+  const auto& with = *server.with;
+  if (declines(with, terms) || !with.readers->source().can_serve_stale_reads())
+    return sent_elsewhere();
+  const auto query = refreshed_query(server, origin);
+  auto reply = error_reply_of(hashed_token::refused_status,
+                              "this request needs the token's secret");
+  if (!query)
+    return reply;
+  const auto state = with.readers->newest().shared();
+  const auto& hashed = *terms.hashed;
+  const auto secret =
+      server.hashed_tokens.find_secret(hashed, state->acl, with.time->now());
+  if (secret && has_witness(hashed, *secret, *query, *with.access, *state)) {
+    origin.headers.insert(origin.headers.begin(), {"X-Consul-Token", *secret});
+    return std::nullopt;
+  }
+  if (!secret && secret.failure().code == errc::unavailable)
+    return error_reply_of(429, secret.failure().text);
+  if (state->applied < terms.min_index.value_or(0))
+    return error_reply_of(503, "this server is behind");
+  if (secret) {
+    reply.facts.token_topic =
+        static_cast<std::uint32_t>(notices::token_topic(*secret));
+  } else if (!with.access->rules().asks_others) { // so it has every token
+    reply = error_reply_of(403, secret.failure().text);
+    reply.facts = {.state_index = state->applied,
+                   .grant = token_grant{token_grant::revoked},
+                   .token_topic = hashed.topic};
+  }
+  seal(reply);
+  return reply;
+}
 
 // The agent that has read the body may have higher limits than this server.
 void limit_body(const rpc_server_state& state, http::request& request) {

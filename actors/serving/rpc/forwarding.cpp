@@ -103,4 +103,11 @@ remote_reply reply_head_of(const http::rendered& what,
   return out;
 }
 
+remote_reply error_reply_of(int status, const std::string& text) {
+  const auto response = http::error_reply(status, text);
+  auto reply = reply_head_of(*response, nullptr);
+  reply.body = *response->body;
+  return reply;
+}
+
 } // namespace praetor::actors

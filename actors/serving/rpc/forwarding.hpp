@@ -23,5 +23,6 @@ http::request request_of(const remote_request& asked);
 /// The reply without its body.
 remote_reply reply_head_of(const http::rendered& what,
                            const http::read_source* source);
+remote_reply error_reply_of(int status, const std::string& text);
 
 } // namespace praetor::actors

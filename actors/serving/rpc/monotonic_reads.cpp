@@ -58,9 +58,7 @@ bool declines(const serving_parts& with, const request_terms& terms) {
 // The failure makes an agent repeat the request at another server. Released
 // agents only change their server, for which they look at the status and body.
 remote_reply sent_elsewhere() {
-  const auto refusal = http::error_reply(500, no_leader().text);
-  auto response = reply_head_of(*refusal, nullptr);
-  response.body = *refusal->body;
+  auto response = error_reply_of(500, no_leader().text);
   response.failure = no_leader();
   return response;
 }
@@ -96,6 +94,9 @@ void add_facts(const serving_parts& with, const rpc_server_state::call& ended,
   if (ended.grant_token && !facts.grant)
     facts.grant = grant_for(with, *ended.grant_token, head.status,
                             ended.is_write && facts.read_from > 0);
+  if (ended.was_hashed && ended.grant_token)
+    facts.token_topic =
+        static_cast<std::uint32_t>(notices::token_topic(*ended.grant_token));
   seal(head);
 }
 

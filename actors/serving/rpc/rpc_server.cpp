@@ -196,13 +196,6 @@ void forward_to_leader(rpc_server_ptr self, const open_request& to,
       .then(if_awaited<remote_reply>(to, done), answer_failure(to));
 }
 
-remote_reply refusal(int status, const std::string& why) {
-  auto what = http::error_reply(status, why);
-  auto out = reply_head_of(*what, nullptr);
-  out.body = *what->body;
-  return out;
-}
-
 // A write waits here rather than in `leader_client`, so that its agent can
 // still withdraw it and send it to a server that has a leader.
 void execute_with_leader(rpc_server_ptr self, const open_request& to,
@@ -295,7 +288,8 @@ void route_call(rpc_server_ptr self, const open_request& to,
         400, "this endpoint cannot be forwarded to a server"));
 }
 
-reply_promise call(rpc_server_ptr self, const remote_request& asked) {
+reply_promise call(rpc_server_ptr self, const remote_request& asked,
+                   const request_terms& terms) {
   auto& state = self->state;
   auto sender = self->current_sender();
   auto promise = self->make_response_promise<remote_reply>();
@@ -308,7 +302,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   bool is_known = asked.ticket != 0 && state.numbers.contains(asked.ticket);
   if (!http::read_target(request) || is_known) {
     state.with->count_request("rpc.request_error");
-    promise.deliver(refusal(400, "the forwarded request is malformed"));
+    promise.deliver(error_reply_of(400, "the forwarded request is malformed"));
     return promise;
   }
   limit_body(state, request);
@@ -320,7 +314,6 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     promise.deliver(std::move(response));
     source.shutdown.count_remote_writes(-writes);
   };
-  const auto terms = terms_of(asked, state.tag);
   if (declines(*state.with, terms)) {
     respond(sent_elsewhere());
     return promise;
@@ -346,6 +339,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto token = http::token_of(request);
   one.wants_facts = terms.server.has_value();
   one.held_body = terms.held_body;
+  one.was_hashed = terms.hashed && state.with->access;
   if (terms.wants_grant)
     one.grant_token = token;
   one.usage.begin(to, *state.with, token);
@@ -360,6 +354,23 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
       self->state.calls.at(to.number).usage.begin(to, *self->state.with, token);
       route_call(self, to, asked, request, token, terms.min_index);
     });
+  return promise;
+}
+
+reply_promise dispatch_call(rpc_server_ptr self, const remote_request& asked) {
+  if (self->state.notifier && is_poll(asked))
+    return pass_poll(self, asked);
+  if (auto known_index = known_index_in(asked))
+    return report_status(self, asked, *known_index);
+  const auto terms = terms_of(asked, self->state.tag);
+  if (!terms.hashed || !self->state.with->access)
+    return call(self, asked, terms);
+  auto with_secret = asked;
+  auto rejection = admit_hashed_token(self->state, with_secret, terms);
+  if (!rejection)
+    return call(self, with_secret, terms);
+  auto promise = self->make_response_promise<remote_reply>();
+  promise.deliver(*std::move(rejection));
   return promise;
 }
 
@@ -425,26 +436,6 @@ void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
 
 } // namespace
 
-std::optional<open_request>
-begin_call(rpc_server_ptr self, model::author requester,
-           std::function<void(remote_reply)> deliver, bool is_urgent) {
-  auto& state = self->state;
-  const auto running = state.calls.size() - state.waiting_calls;
-  if (running >= remote_requests_max && // avoids the ledger's lock
-      running >=
-          queued_requests_limit(remote_requests_max) * (is_urgent ? 2 : 1)) {
-    deliver(refusal(429, "too many forwarded requests: the limit of " +
-                             std::to_string(running) + " is reached"));
-    return std::nullopt;
-  }
-  state.with->count_request(request_counter::rpc);
-  auto number = state.next_number++;
-  auto& opened = state.calls[number];
-  opened.by = std::move(requester);
-  opened.deliver = std::move(deliver);
-  return open_request{state.answers.get(), number};
-}
-
 rpc_server_actor::behavior_type
 rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
   auto& state = self->state;
@@ -460,11 +451,7 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
   self->set_default_handler(caf::drop);
   return {
       [=](at::call, const remote_request& asked) {
-        if (self->state.notifier && is_poll(asked))
-          return pass_poll(self, asked);
-        auto known_index = known_index_in(asked);
-        return known_index ? report_status(self, asked, *known_index)
-                           : call(self, asked);
+        return dispatch_call(self, asked);
       },
       [=](at::unwatch, std::uint64_t ticket) { unwatch(self, ticket); },
       [=](at::resolve, const remote_question& asked) {

@@ -4,6 +4,7 @@
 #include "actors/serving/clients/accounting.hpp"
 #include "actors/serving/clients/outcomes.hpp"
 #include "actors/serving/request_times.hpp"
+#include "actors/serving/rpc/hashed_tokens.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/serving/store/change_notifier.hpp"
 #include "actors/serving/views/view_publisher.hpp"
@@ -48,6 +49,7 @@ struct rpc_server_state : rpc_server_parts {
     modify_index read_from = 0;
     modify_index written_at = 0;
     std::optional<std::string> grant_token;
+    bool was_hashed = false; // `grant_token` was a `hashed_token`
 
     std::optional<std::string> throttled_view_token;
     bool is_write = false;
@@ -75,6 +77,7 @@ struct rpc_server_state : rpc_server_parts {
   std::optional<timer_id> rests_timer;
   std::unique_ptr<view_publisher> views;
   std::optional<timer_id> views_timer;
+  hashed_token_index hashed_tokens;
   /// By the node's name, and whether it is shown addresses for outside.
   std::map<std::pair<std::string, bool>, http::node_context> contexts;
 };
@@ -92,6 +95,12 @@ begin_call(rpc_server_ptr self, model::author requester,
 bool admit_call(rpc_server_state& server, const open_request& call,
                 const remote_request& origin, const http::request& request,
                 const http::routed& routed);
+
+/// Replaces the `hashed_token` of the terms by a secret in the request's
+/// headers, or returns the response.
+std::optional<remote_reply> admit_hashed_token(rpc_server_state& server,
+                                               remote_request& origin,
+                                               const request_terms& terms);
 
 /// The grant for a response with this status.
 std::optional<token_grant> grant_for(const serving_parts& with,

@@ -211,8 +211,12 @@ request_terms terms_for(server_client_state& state,
     job.min_index = std::min(job.min_index, *job.plan.subject_index);
   if (!state.store)
     return {job.min_index};
-  return {job.min_index, true, state.chosen().tag, job.requires_current,
-          job.plan.held_body};
+  return {.min_index = job.min_index,
+          .wants_grant = true,
+          .server = state.chosen().tag,
+          .requires_current = job.requires_current,
+          .held_body = job.plan.held_body,
+          .hashed = job.plan.hashed};
 }
 
 void on_refusal(server_client_ptr self, const node_id& id, bool is_stale) {

@@ -51,7 +51,10 @@ struct stored_read {
   instant sent_at{};
   view_snapshot base = {}; // the copy that the reply may refer to
   bool is_refresh = false; // no client waits for it
-  bool is_first = false;   // the refresh of a copy without content
+  bool is_first = false;   // no change has caused it, so it delays no other
+  bool leads = false;      // the topic's other copies follow its result
+  /// Set if it was sent with a `hashed_token`; see `topic_copies`.
+  std::optional<std::uint32_t> witness_changes = {};
 };
 
 /// What the store needs from the servers; see `store_keeper`.
@@ -156,8 +159,13 @@ public:
   void doubt_watches(instant now);
   void set_level(agent::service_level level, instant now);
   agent::service_level level() const;
-  /// At the start and after a reload. The token's copies can then be refreshed.
-  void set_dns(const dns::settings& rules, const std::string& token);
+  /// At the start and after a reload.
+  void set_dns(const dns::settings& rules);
+
+  // -- store_hashed.cpp: tokens whose secrets are unknown ---------------------
+
+  /// Its own copies can then be refreshed, and it is a witness for others.
+  void set_dns_token(const std::string& token);
 
   // -- store_codec.cpp: the checkpoint; see storage/FORMATS.md ----------------
 
@@ -217,6 +225,8 @@ private:
 
   // store_upkeep.cpp
   bool is_kept_current(const stored_copy& copy, instant now) const;
+  bool lags(const stored_copy& copy) const;
+  void lead_topic(const stored_copy& copy, instant now);
   std::optional<refresh_need> need_of(const stored_copy& copy,
                                       instant now) const;
   void review(stored_copy& copy, instant now);
@@ -229,6 +239,14 @@ private:
   void pack_idle(store_work& work, instant now);
   void wake_by(instant time);
 
+  // store_hashed.cpp
+  bool can_refresh(const stored_copy& copy) const;
+  std::shared_ptr<const hashed_token>
+  hashed_token_for(const stored_copy& copy) const;
+  bool accept_hashed(const stored_read& read, int status,
+                     const reply_facts& facts);
+  void note_witness(stored_copy& copy, instant now);
+
   // store_codec.cpp
   bool may_write(const stored_copy& copy) const;
   bool decode_copies(byte_reader& input, int format, instant encoded_at,
@@ -237,6 +255,7 @@ private:
   const store_settings settings_;
   mutable std::mutex mutex_; // guards the rest
   dns::settings dns_;
+  std::string dns_token_;
   grant_table grants_;
   copy_table copies_;
   notices::follower notices_;

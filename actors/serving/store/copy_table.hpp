@@ -17,6 +17,10 @@ struct topic_copies {
   /// The newest change of the topic that a client has been shown.
   modify_index seen = 0;
   instant seen_at{};
+  modify_index fetched = 0; // see `answer_store::lags`
+  /// Counts the events after which a copy that `lacks_witness` may have one.
+  std::uint32_t witness_changes = 0;
+  bool has_refusals = false; // there may be such a copy
 };
 
 /// When a copy is read again. The number makes it unique.
@@ -49,12 +53,15 @@ struct stored_copy {
   bool is_unverified = false;
   bool was_current = false; // when the file was written
   bool is_refreshing = false;
-  bool has_failed = false; // its last refresh
-  bool is_urgent = false;  // which queue `scheduled` is in
+  bool has_failed = false;    // its last refresh
+  bool lacks_witness = false; // see `hashed_token`
+  bool is_urgent = false;     // which queue `scheduled` is in
   std::uint8_t recent_reads = 0;
   instant read_at{};
   instant refreshed_at = instant::min();
   std::optional<refresh_slot> scheduled;
+  /// The generation of `rights` with which its token was offered as a witness.
+  std::uint64_t witnessed = 0;
 
   /// A view's blocking fetch would report a change; 0: there is none.
   std::uint64_t watch = 0;

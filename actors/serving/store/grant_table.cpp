@@ -11,6 +11,11 @@ constexpr std::size_t token_state_bytes = 384;
 
 } // namespace
 
+std::string token_digest(const std::string& node_id,
+                         const std::string& secret) {
+  return blake2b_256(node_id + secret).substr(0, token_state::digest_bytes);
+}
+
 const token_handle& grant_table::with_digest(const std::string& digest) {
   auto& token = by_digest_[digest];
   if (!token) {
@@ -25,8 +30,7 @@ const token_handle& grant_table::with_secret(const std::string& secret) {
     return *known->second;
   if (bytes_ >= sweep_bytes_)
     remove_unused();
-  const auto& token = with_digest(
-      blake2b_256(node_id_ + secret).substr(0, token_state::digest_bytes));
+  const auto& token = with_digest(token_digest(node_id_, secret));
   has_news_ = has_news_ || token.use_count() > 1;
   token->is_anonymous = secret.empty();
   token->topic = notices::token_topic(
@@ -47,8 +51,9 @@ void grant_table::remove_unused() {
     if (token->secret) {
       bytes_ -= token->secret->size();
       by_secret_.erase(*token->secret);
-      removed_.push_back(token->topic);
     }
+    if (token->topic != notices::topic::none)
+      removed_.push_back(token->topic);
     return true;
   });
   sweep_bytes_ = std::max(2 * bytes_, sweep_bytes_min);

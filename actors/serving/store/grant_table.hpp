@@ -31,7 +31,7 @@ struct token_state {
   std::string digest;
   /// Unknown after a restart, until the token is used.
   std::optional<std::string> secret = {};
-  notices::topic topic = notices::topic::none; // set with `secret`
+  notices::topic topic = notices::topic::none; // unknown in a file of 0.5.0
   bool is_anonymous = false;
   std::optional<std::uint64_t> rights = {}; // unknown with earlier releases
   std::uint64_t generation = 1;             // changes with `rights`
@@ -42,6 +42,9 @@ struct token_state {
 
   bool has_acls() const { return rights != token_grant::no_acls; }
 };
+
+/// Stands for the secret in the node's saved answers.
+std::string token_digest(const std::string& node_id, const std::string& secret);
 
 using token_handle = std::shared_ptr<token_state>;
 

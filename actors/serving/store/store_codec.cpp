@@ -98,6 +98,7 @@ void read_fields(byte_reader& input, saved_copy& saved, instant encoded_at) {
   copy.changed_at = input.varint();
   copy.through = input.varint();
   saved.seen = input.varint();
+  copy.token->topic = notices::topic{input.u32()};
 }
 
 // Format 1 does not say what the host has seen of each subject, nor how.
@@ -182,6 +183,7 @@ void answer_store::encode(std::string& bytes, instant now) {
     output.svarint((now - copy.read_at).count());
     for (auto index : {copy.index, copy.changed_at, known_through(copy), seen})
       output.varint(index);
+    output.u32(static_cast<std::uint32_t>(token.topic));
     auto [number, is_new] = numbers.emplace(copy.content.get(), numbers.size());
     if (is_new)
       contents.push_back(copy.content);
@@ -271,6 +273,7 @@ status answer_store::decode(std::string_view bytes, int format,
     return fail(errc::corrupt, "its content is malformed");
   }
   history_ = *std::move(history);
+  must_review_ = true;
   return {};
 }
 

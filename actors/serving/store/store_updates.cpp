@@ -25,6 +25,23 @@ bool is_worth_a_copy(const http::rendered& response) {
          (response.status == 403 && !is_token_not_found(text_of(response)));
 }
 
+bool ends_copy(const store_request& request, const http::rendered& failure,
+               const reply_facts& facts) {
+  return (failure.status == 403 &&
+          (!facts.grant || !request.about.resolves_token)) ||
+         is_query_not_found(text_of(failure));
+}
+
+// A blocking query may have waited for the agent instead of a change.
+instant confirmation_time(const stored_read& read,
+                          const http::read_source& source,
+                          instant watches_confirmed) {
+  return std::max(read.sent_at,
+                  read.request.index > 0 ? watches_confirmed : instant{}) -
+         std::chrono::milliseconds(
+             std::min<std::uint64_t>(source.last_contact_ms, UINT32_MAX));
+}
+
 // A result without a grant suggests that a restore has brought the token back,
 // so its next denial must be news.
 void doubt_revocation(const stored_read& read, const reply_facts& facts) {
@@ -143,6 +160,8 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
                                const reply_facts& facts, instant now) {
   const auto& request = read.request;
   const auto& response = *fetched.content->response();
+  if (read.witness_changes && !accept_hashed(read, response.status, facts))
+    return nullptr;
   const auto state_index = facts.state_index.value_or(0);
   const auto changed_at = std::min(
       facts.changed_at > 0 ? facts.changed_at : fetched.index, state_index);
@@ -158,9 +177,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   fetched.era = era_;
   if (!is_worth_a_copy(response)) {
     auto* gone = copies_.find(*read.token, request.key);
-    if (gone && ((response.status == 403 &&
-                  (!facts.grant || !request.about.resolves_token)) ||
-                 is_query_not_found(text_of(response))))
+    if (gone && ends_copy(request, response, facts))
       copies_.erase(*gone);
     return nullptr;
   }
@@ -188,12 +205,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   copy.tells_consistency = source.tells_consistency;
   copy.changed_at = changed_at;
   copy.through = fetched.through;
-  // A blocking query may have waited for the agent instead of a change.
-  copy.confirmed_at =
-      std::max(read.sent_at,
-               request.index > 0 ? watches_confirmed_ : instant{}) -
-      std::chrono::milliseconds(
-          std::min<std::uint64_t>(source.last_contact_ms, UINT32_MAX));
+  copy.confirmed_at = confirmation_time(read, source, watches_confirmed_);
   copy.is_outdated = copy.has_failed = copy.was_current = false;
   // The result may be from just before the change of the permissions.
   copy.is_unverified =
@@ -207,6 +219,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
          std::max(request.max_age, accepted_age(request)) >= span{});
     show(copy.about, copy.topic, changed_at, now);
   }
+  note_witness(copy, now);
   return &copy;
 }
 
@@ -265,6 +278,8 @@ void answer_store::end_refresh(const stored_read& read, bool has_succeeded,
   copy->has_failed = !has_succeeded || !copy->content;
   if (copy->has_failed || !read.is_first)
     copy->refreshed_at = read.sent_at;
+  if (read.leads || read.generation != read.token->generation)
+    lead_topic(*copy, now);
   review(*copy, now);
 }
 
@@ -286,7 +301,10 @@ std::optional<view_snapshot> answer_store::complete(const stored_read& read,
       read.is_refresh && !copies_.find(*read.token, read.request.key);
   auto* copy = is_evicted ? nullptr : put(read, *fetched, reply.facts, now);
   if (read.is_refresh) {
-    end_refresh(read, copy != nullptr && reply.facts.state_index, now);
+    // A refusal must not delay the attempt with the next witness.
+    const bool is_refused =
+        read.witness_changes && reply.status == hashed_token::refused_status;
+    end_refresh(read, is_refused || (copy && reply.facts.state_index), now);
   } else if (copy) {
     // Other tokens may already have its compressed form.
     fetched->content = copy->content ? copy->content : fetched->content;
@@ -349,6 +367,9 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
       review(*copy, now);
     }
   }
+  // A file of 0.5.0 has only responses, which a client's change would end.
+  if (read.is_first && copy && copy->about.is_service && facts.read_from > 0)
+    want_service(read, read.request.service, now);
   if (copy && copy->has_aliases && facts.read_from > 0)
     for (const auto& name : dns::aliased_services(reply.bytes, dns_)) {
       want_service(read, name, now);
@@ -369,7 +390,7 @@ bool answer_store::note_reply(const std::string& token,
   state_index_ = std::max(state_index_, facts.state_index.value_or(0));
   if (facts.state_index && !outage_start_)
     heard_at_ = now;
-  if (!facts.grant)
+  if (!facts.grant || facts.token_topic) // `put` knows which token that is
     return true;
   const bool is_latest = grants_.note(*token_for(token), facts, now) != 0;
   if (grants_.has_news()) {
@@ -403,10 +424,13 @@ void answer_store::reset_indexes() {
     copy.changed_at = copy.watched_through = 0;
     copy.is_outdated = true;
     copy.refreshed_at = instant::min();
+    copy.lacks_witness = false;
   });
   copies_.each([&](stored_copy& copy) {
-    if (copy.topic)
+    if (copy.topic) {
       copy.topic->seen = std::min(copy.topic->seen, before_reset);
+      copy.topic->fetched = 0;
+    }
   });
   shown_ = shown_keys_ = shown_prefixes_ = shown_catalog_ = 0;
   shown_forgotten_ = shown_before_reset_ = state_index_ = 0;

@@ -80,8 +80,8 @@ void answer_store::settle(stored_copy& copy) {
 bool answer_store::is_kept_current(const stored_copy& copy, instant now) const {
   using namespace store_timing;
   const auto& token = *copy.token;
-  if (!copy.about.can_refetch || !token.secret || now >= token.valid_until ||
-      token.rights == token_grant::revoked)
+  if (!copy.about.can_refetch || !can_refresh(copy) ||
+      now >= token.valid_until || token.rights == token_grant::revoked)
     return false;
   if (is_steady(copy, now))
     return copy.content || copy.kind() == copy_kind::service;
@@ -96,6 +96,21 @@ bool answer_store::is_kept_current(const stored_copy& copy, instant now) const {
          (copy.kind() == copy_kind::service ||
           (copy.content && (size_of(*copy.content) <= rare_bytes_max ||
                             (idle_time <= polled_time && is_behind(copy)))));
+}
+
+// In an outage, one read of a newer copy would end the older ones. So they
+// follow its refresh, but theirs lead no others, or that might never end.
+bool answer_store::lags(const stored_copy& copy) const {
+  return copy.topic && known_through(copy) < copy.topic->fetched;
+}
+
+void answer_store::lead_topic(const stored_copy& copy, instant now) {
+  if (!copy.topic || copy.about.is_key_prefix ||
+      copy.changed_at <= copy.topic->fetched)
+    return;
+  copy.topic->fetched = copy.changed_at;
+  for (auto* other : copy.topic->copies)
+    review(*other, now);
 }
 
 std::optional<answer_store::refresh_need>
@@ -128,7 +143,7 @@ answer_store::need_of(const stored_copy& copy, instant now) const {
   }
   if (now < copy.watched_at + watch_pause)
     return refresh_need{copy.watched_at + watch_pause};
-  if (copy.is_unverified)
+  if (copy.is_unverified || (copy.is_outdated && !is_optional && lags(copy)))
     return at_once;
   if (copy.is_outdated || is_behind(copy))
     return steady && is_in_demand && !copy.has_failed
@@ -160,7 +175,7 @@ void answer_store::review(stored_copy& copy, instant now) {
       (!has_view || is_steady(copy, now)) && is_kept_current(copy, now)) {
     notices_.follow(copy.about.topic, copy.through);
     copy.is_outdated = notices_.outdates(copy.about.topic, copy.through);
-    if (token.has_acls()) {
+    if (token.has_acls() && token.topic != notices::topic::none) {
       notices_.follow(token.topic, token.through);
       notices_.follow(notices::rules_topic(), token.through);
     }
@@ -307,11 +322,9 @@ agent::service_level answer_store::level() const {
   return level_;
 }
 
-void answer_store::set_dns(const dns::settings& rules,
-                           const std::string& token) {
+void answer_store::set_dns(const dns::settings& rules) {
   const std::scoped_lock lock(mutex_);
   dns_ = rules;
-  token_for(token);
   token_for("");
   copies_.each([&](stored_copy& copy) {
     if (copy.kind() != copy_kind::dns)
@@ -330,7 +343,9 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
   stored_read read{.request = *std::move(request),
                    .token = copy.token,
                    .is_refresh = true,
-                   .is_first = !copy.content};
+                   .is_first = !copy.content || copy.is_unverified,
+                   .leads =
+                       !lags(copy) && !is_behind(copy) && !copy.is_unverified};
   const auto& secret = read.request.token = copy.token->secret.value_or("");
   read.request.client = copy.share;
   start(read, now);
@@ -361,6 +376,10 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
   if (!secret.empty())
     rpc.headers.push_back({"X-Consul-Token", secret});
   rpc.plan = plan;
+  if (!copy.token->secret) {
+    rpc.plan.hashed = hashed_token_for(copy);
+    read.witness_changes = copy.topic->witness_changes;
+  }
   add_base(read, copy, rpc);
   work.reads.emplace_back(std::move(read), std::move(rpc));
 }

@@ -26,6 +26,7 @@ mutated_sources = {
     'actors/leader/session_expirer.cpp', 'actors/leader/time_limits.cpp'],
   'agent': [
     'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
+    'actors/serving/rpc/hashed_tokens.cpp',
     'actors/serving/store/grant_table.cpp', 'protocol/agent/resuming.cpp',
     'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp'],
 }

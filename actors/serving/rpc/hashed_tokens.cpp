@@ -1,0 +1,76 @@
+#include "actors/serving/rpc/hashed_tokens.hpp"
+
+#include "actors/serving/store/grant_table.hpp"
+#include "protocol/base/errors.hpp"
+#include "protocol/model/acl/read_scope.hpp"
+
+namespace praetor::actors {
+
+namespace {
+
+// Nothing if the token cannot make the query.
+std::optional<std::string> query_scope(const std::string& secret,
+                                       const model::read_query& query,
+                                       access_control& access,
+                                       const storage::state& state) {
+  if (!access.is_known_here(secret))
+    return std::nullopt;
+  const auto rights = access.rights_of(secret, state);
+  return rights && may_ask(**rights, query, {access.rules().lists_need_rights})
+             ? model::read_scope(**rights, query)
+             : std::nullopt;
+}
+
+} // namespace
+
+void hashed_token_index::update(const storage::acl_table& acl) {
+  indexed_.each_change(acl.tokens(), [&](auto&, auto* before, auto* after) {
+    if (before) {
+      auto [first, last] =
+          by_topic_.equal_range(notices::token_topic((*before)->secret));
+      const auto found = std::find_if(first, last, [&](const auto& item) {
+        return item.second == *before;
+      });
+      PRAETOR_ASSERT(found != last);
+      by_topic_.erase(found);
+    }
+    if (after)
+      by_topic_.emplace(notices::token_topic((*after)->secret), *after);
+  });
+  indexed_ = acl.tokens();
+}
+
+// A file of 0.5.0 has no topics, so all secrets are hashed until the agent has
+// a response with the topic. That may take about a tenth of this thread's time.
+result<std::string>
+hashed_token_index::find_secret(const hashed_token& wanted,
+                                const storage::acl_table& acl, instant now) {
+  constexpr span time_per_token = std::chrono::microseconds(5);
+  constexpr span burst_time = std::chrono::milliseconds(250);
+  update(acl);
+  const notices::topic topic{wanted.topic};
+  auto candidates = by_topic_.equal_range(topic);
+  if (topic == notices::topic::none) {
+    if (searches_paid_until_ > now + burst_time)
+      return fail(errc::unavailable, "too many searches for tokens");
+    searches_paid_until_ = std::max(searches_paid_until_, now) +
+                           (time_per_token * std::ssize(by_topic_));
+    candidates = {by_topic_.begin(), by_topic_.end()};
+  }
+  for (auto [next, last] = candidates; next != last; ++next)
+    if (token_digest(wanted.node_id, next->second->secret) == wanted.digest)
+      return next->second->secret;
+  return fail(errc::not_found, token_not_found().text);
+}
+
+bool has_witness(const hashed_token& hashed, const std::string& secret,
+                 const model::read_query& query, access_control& access,
+                 const storage::state& state) {
+  const auto own_scope = query_scope(secret, query, access, state);
+  return std::ranges::any_of(hashed.witnesses, [&](const auto& witness) {
+    const auto scope = query_scope(witness, query, access, state);
+    return scope && (scope->empty() || scope == own_scope);
+  });
+}
+
+} // namespace praetor::actors
