@@ -88,7 +88,9 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a write at a follower that cannot catch up", 3, 11'200'001},
         rare_run{"a view at a server that crashes silently", 3, 11'300'794},
         rare_run{"old permissions from a server that was behind", 3,
-                 11'701'977}}) {
+                 11'701'977},
+        rare_run{"new permissions in a write at a rebuilt cluster", 3,
+                 11'741'175}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

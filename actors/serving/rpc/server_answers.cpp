@@ -82,6 +82,13 @@ bool accept_facts(server_client_ptr self, const server_client_state::job& job,
   return true;
 }
 
+void accept_write(server_client_state& state,
+                  const server_client_state::job& job, const std::string& token,
+                  const reply_facts& facts) {
+  if (facts.grant && !facts.state_index && facts.read_from < job.min_index)
+    state.store->note_unordered_grant(token, *facts.grant, state.time->now());
+}
+
 void raise_floor(server_client_state& state, modify_index index) {
   state.floor = std::max(state.floor, index);
   state.store->note_shown(index);

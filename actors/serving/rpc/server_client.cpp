@@ -145,12 +145,12 @@ void finish_call(server_client_ptr self, const job_ptr& job, pending_call& rpc,
                  remote_reply&& reply) {
   auto& state = self->state;
   unseal(reply);
-  if (!accept_facts(
-          self, *job,
-          std::string(forwarded_header(rpc.request, "X-Consul-Token")),
-          reply.facts))
+  const std::string token(forwarded_header(rpc.request, "X-Consul-Token"));
+  if (!accept_facts(self, *job, token, reply.facts))
     return hold_refused(self, job, no_leader());
   const bool has_state = reply.facts.state_index.has_value();
+  if (reply.status == 200 && !is_read(rpc.request))
+    accept_write(state, *job, token, reply.facts);
   if (state.store && reply.status == 200 &&
       (has_state || !is_read(rpc.request)))
     state.selector.on_success(state.time->now());

@@ -247,6 +247,10 @@ bool fail_for_copy(server_client_state& state, server_client_state::job& job);
 /// false if its client must not get it.
 bool accept_facts(server_client_ptr self, const server_client_state::job& job,
                   const std::string& token, reply_facts& facts);
+/// After `accept_facts`, for a write that has succeeded.
+void accept_write(server_client_state& state,
+                  const server_client_state::job& job, const std::string& token,
+                  const reply_facts& facts);
 /// Later reads must reflect the log up to this index.
 void raise_floor(server_client_state& state, modify_index index);
 /// For the agent's own requests with a `copy_use`.

@@ -110,6 +110,10 @@ public:
   /// has earlier permissions of the token than the agent has seen.
   bool note_reply(const std::string& token, const reply_facts& facts,
                   instant now);
+  /// For a successful write at a server below the request's `min_index`. Its
+  /// grant is the older one, unless the cluster has been rebuilt.
+  void note_unordered_grant(const std::string& token, const token_grant& grant,
+                            instant now);
   /// A client has seen the effects of the log up to here.
   void note_shown(modify_index index);
   /// The servers' indexes may have started over. If they have not, clients have
@@ -220,6 +224,7 @@ private:
             instant now);
   void end_refresh(const stored_read& read, bool has_succeeded, instant now);
   void note_change(const stored_copy& copy, unsaved_change change);
+  void pass_token_news(instant now);
   void on_erase(stored_copy& copy);
   void reset_indexes();
 

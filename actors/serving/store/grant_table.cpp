@@ -83,6 +83,13 @@ std::uint64_t grant_table::note(token_state& token, const reply_facts& facts,
   return token.generation;
 }
 
+void grant_table::doubt(token_state& token, const token_grant& grant) {
+  if (token.rights.value_or(grant.rights) == grant.rights)
+    return;
+  ++token.generation;
+  has_news_ = true;
+}
+
 bool grant_table::may_serve(const token_state& token, const copy_rights& copy,
                             span age, instant now) const {
   if (copy.generation != token.generation ||

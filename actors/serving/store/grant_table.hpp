@@ -61,6 +61,8 @@ public:
   /// Returns the generation under which the reply was made, or 0 if a newer
   /// reply has stated other permissions.
   std::uint64_t note(token_state& token, const reply_facts& facts, instant now);
+  /// Ends the token's copies if they may have other permissions than these.
+  void doubt(token_state& token, const token_grant& grant);
   bool may_serve(const token_state& token, const copy_rights& copy, span age,
                  instant now) const;
   /// Whether a copy may answer in place of a server that would check the token.

@@ -384,6 +384,14 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
   copies_.trim();
 }
 
+void answer_store::pass_token_news(instant now) {
+  if (!grants_.has_news())
+    return;
+  if (settings_.outage.serve_stale)
+    unsaved_ = unsaved_change::content;
+  wake_by(now);
+}
+
 bool answer_store::note_reply(const std::string& token,
                               const reply_facts& facts, instant now) {
   const std::scoped_lock lock(mutex_);
@@ -393,12 +401,15 @@ bool answer_store::note_reply(const std::string& token,
   if (!facts.grant || facts.token_topic) // `put` knows which token that is
     return true;
   const bool is_latest = grants_.note(*token_for(token), facts, now) != 0;
-  if (grants_.has_news()) {
-    if (settings_.outage.serve_stale)
-      unsaved_ = unsaved_change::content;
-    wake_by(now);
-  }
+  pass_token_news(now);
   return is_latest;
+}
+
+void answer_store::note_unordered_grant(const std::string& token,
+                                        const token_grant& grant, instant now) {
+  const std::scoped_lock lock(mutex_);
+  grants_.doubt(*token_for(token), grant);
+  pass_token_news(now);
 }
 
 void answer_store::note_shown(modify_index index) {
