@@ -76,9 +76,9 @@ struct agent_context {
   /// Returns the actor behind the DNS port. Empty in tests.
   std::function<dns_responder_actor()> dns_responder;
   std::function<rpc_server_actor()> rpc_server;
-  /// Whether a client agent knows right now that no server has a leader.
+  /// The time since a client agent last knew that no server had a leader.
   /// `at::lead` reports only outages that outlast an election.
-  std::function<bool()> is_in_outage = [] { return false; };
+  std::function<span()> since_outage = [] { return span::max(); };
   /// Called when a request has replaced one of `tokens`.
   std::function<void(const own_tokens&)> on_new_tokens = [](auto&) {};
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();

@@ -29,9 +29,9 @@ void hold_failure(agent_state& state, const model::local_check& check) {
 void test_leader(agent_ptr self, const std::string& id) {
   const auto& context = *self->state.context;
   auto done = [self, id, sent_at = context.time->now(),
-               was_in_outage = context.is_in_outage()] {
+               since_outage = context.since_outage()] {
     self->state.holds.on_leader_test(
-        id, sent_at, self->state.context->time->now(), was_in_outage);
+        id, sent_at, self->state.context->time->now(), since_outage);
     apply_holds(self);
     carry_out(self);
   };

@@ -90,8 +90,8 @@ void node_services::spawn_agent(const node_environment& environment) {
   context->dns_responder = [this] { return dns.responder; };
   context->rpc_server = [this] { return rpc_server; };
   if (store_) {
-    context->is_in_outage = [store = store_] {
-      return store->level() != agent::service_level::full;
+    context->since_outage = [store = store_, time = context->time] {
+      return store->since_outage(time->now());
     };
     context->on_new_tokens = [store = store_](const own_tokens& tokens) {
       store->set_dns_token(dns_secret(tokens));

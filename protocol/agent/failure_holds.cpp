@@ -106,17 +106,21 @@ void failure_holds::test_leader(const std::string& id, instant now) {
 }
 
 void failure_holds::on_leader_test(const std::string& id, instant sent_at,
-                                   instant now, bool was_in_outage) {
+                                   instant now, span since_outage) {
   auto found = holds_.find(id);
   if (found == holds_.end() || !found->second.is_testing_leader ||
       sent_at < found->second.since)
     return;
   auto beat = heartbeats_.find(id);
   const bool is_probed = beat == heartbeats_.end();
-  const auto waited = std::max(
-      now - sent_at, is_probed && was_in_outage ? recovery_time_min : span{});
   const bool has_timed_out = found->second.has_timed_out;
-  if (waited <= (is_probed && !has_timed_out ? prompt_leader_test
+  // A probe that hangs may have spent most of its time in an outage.
+  const bool blames_outage =
+      is_probed && since_outage <= (has_timed_out ? recheck_patience : span{});
+  const auto waited =
+      std::max(now - sent_at, blames_outage ? recovery_time_min : span{});
+  if (!blames_outage &&
+      waited <= (is_probed && !has_timed_out ? prompt_leader_test
                                              : prompt_heartbeat_test)) {
     release(id);
   } else if (is_probed) {

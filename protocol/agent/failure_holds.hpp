@@ -59,8 +59,9 @@ public:
 
   void on_probe(const std::string& id, probe_outcome outcome, instant now);
   /// A test that was sent in a known outage is prompt only if that just ended.
+  /// `since_outage` is then 0.
   void on_leader_test(const std::string& id, instant sent_at, instant now,
-                      bool was_in_outage = false);
+                      span since_outage = span::max());
   /// A client's report to a TTL check, whose status was `before`.
   void on_heartbeat(const std::string& id, const std::string& before,
                     const std::string& status, instant now);

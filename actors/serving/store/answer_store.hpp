@@ -163,6 +163,8 @@ public:
   void doubt_watches(instant now);
   void set_level(agent::service_level level, instant now);
   agent::service_level level() const;
+  /// 0 during one, and `span::max()` before the first.
+  span since_outage(instant now) const;
   /// At the start and after a reload.
   void set_dns(const dns::settings& rules);
 
@@ -277,6 +279,7 @@ private:
 
   agent::service_level level_ = agent::service_level::full;
   std::optional<instant> outage_start_;
+  std::optional<instant> outage_end_; // of the last one
   bool is_revoked_ = false;
   bool has_lost_servers_ = false;   // during this outage
   std::optional<instant> heard_at_; // from a server with a leader

@@ -307,6 +307,7 @@ void answer_store::set_level(agent::service_level level, instant now) {
       std::exchange(has_lost_servers_, false) ||
       now - outage_start_.value_or(now) >= election_time;
   outage_start_.reset();
+  outage_end_ = now;
   paced_until_ = now; // all agents return at the same time
   copies_.each([&](stored_copy& copy) {
     settle(copy);
@@ -320,6 +321,13 @@ void answer_store::set_level(agent::service_level level, instant now) {
 agent::service_level answer_store::level() const {
   const std::scoped_lock lock(mutex_);
   return level_;
+}
+
+span answer_store::since_outage(instant now) const {
+  const std::scoped_lock lock(mutex_);
+  if (outage_start_)
+    return {};
+  return outage_end_ ? now - *outage_end_ : span::max();
 }
 
 void answer_store::set_dns(const dns::settings& rules) {

@@ -69,7 +69,12 @@ TEST_CASE_FIXTURE(held_check, "a failure of an outage needs a later result") {
   }
   SUBCASE("a probe that hangs in an unnoticed outage gets one more chance") {
     run_timer();
-    holds.on_leader_test("c", now, now + 2s);
+    SUBCASE("the test waits for a leader") {
+      holds.on_leader_test("c", now, now + 2s);
+    }
+    SUBCASE("a leader has just returned") {
+      holds.on_leader_test("c", now, now + 1ms, /*since_outage=*/600ms);
+    }
     REQUIRE(is_held());
     CHECK(rechecks == 2);
     holds.on_timer(now + 1min);
@@ -103,7 +108,7 @@ TEST_CASE_FIXTURE(held_check, "only a slow leader causes a second probe") {
 TEST_CASE_FIXTURE(held_check,
                   "the end of a brief outage causes a second probe") {
   holds.on_probe("c", {.began = now, .is_worse = true}, now);
-  holds.on_leader_test("c", now, now + 2ms, /*was_in_outage=*/true);
+  holds.on_leader_test("c", now, now + 2ms, /*since_outage=*/0s);
   CHECK(is_held());
   CHECK(rechecks == 1);
 }
