@@ -92,7 +92,9 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"new permissions in a write at a rebuilt cluster", 3,
                  11'741'175},
         rare_run{"a probe that hangs until just after an election", 3,
-                 11'754'346}}) {
+                 11'754'346},
+        rare_run{"a blocking query that a restarted server completes", 3,
+                 11'760'929}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -137,14 +137,15 @@ void charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
 
 std::optional<token_grant> grant_for(const serving_parts& with,
                                      const std::string& token, int status,
-                                     bool is_write) {
+                                     bool has_index) {
   if (!with.access)
     return token_grant{token_grant::no_acls};
-  // A restarted server can complete a write before it knows that it is current.
+  // A restarted server can complete a write or a blocking query before it knows
+  // that it is current.
   const auto& source = with.readers->source();
-  const bool has_written =
-      is_write && status == 200 && source.raft.relayed_index() == 0;
-  if (!has_written && !source.can_serve_stale_reads())
+  const bool has_result = has_index && (status == 200 || status == 404) &&
+                          source.raft.relayed_index() == 0;
+  if (!has_result && !source.can_serve_stale_reads())
     return std::nullopt;
   auto newest = with.readers->newest();
   auto grant = with.access->grant_of(token, *newest);

@@ -92,8 +92,8 @@ void add_facts(const serving_parts& with, const rpc_server_state::call& ended,
   }
   // It is read last, so it is at least as new as the indexes say.
   if (ended.grant_token && !facts.grant)
-    facts.grant = grant_for(with, *ended.grant_token, head.status,
-                            ended.is_write && facts.read_from > 0);
+    facts.grant =
+        grant_for(with, *ended.grant_token, head.status, facts.read_from > 0);
   if (ended.was_hashed && ended.grant_token)
     facts.token_topic =
         static_cast<std::uint32_t>(notices::token_topic(*ended.grant_token));

@@ -102,10 +102,10 @@ std::optional<remote_reply> admit_hashed_token(rpc_server_state& server,
                                                remote_request& origin,
                                                const request_terms& terms);
 
-/// The grant for a response with this status.
+/// The grant for a response with this status, which may state a log index.
 std::optional<token_grant> grant_for(const serving_parts& with,
                                      const std::string& token, int status,
-                                     bool is_write = false);
+                                     bool has_index = false);
 
 const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked);
