@@ -12,6 +12,7 @@
 #include "actors/messages/quota_status.hpp"
 #include "actors/messages/raft_status.hpp"
 #include "actors/messages/shutdown_status.hpp"
+#include "actors/messages/trigger_times.hpp"
 
 #include <atomic>
 #include <memory>
@@ -31,6 +32,7 @@ struct shared_state {
   shutdown_status shutdown;
   mutable enrollment_status enrollment;
   mutable job_board jobs;
+  mutable trigger_times triggers;
   std::shared_ptr<empty_lookup_board> empty_lookups = make_empty_lookup_board();
   /// A gauge that the `blocking_queries` actors of all loops update.
   mutable std::atomic<std::uint64_t> blocked_queries{0};

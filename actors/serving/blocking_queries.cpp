@@ -88,6 +88,18 @@ client_id watching_client(const http::read_action& read,
                 : client_id{};
 }
 
+// The client's slot in `trigger_times`, for the list of services. Programs poll
+// that list with pauses, after which they must not wait again.
+std::optional<std::size_t> trigger_slot(const http::read_action& read,
+                                        const waiting_client_ptr& client) {
+  if (read.query.kind != model::query_kind::catalog_services)
+    return std::nullopt;
+  const auto host =
+      client ? client_at(client->address, client->node) : client_id{};
+  return static_cast<std::size_t>(host) ^
+         std::hash<std::string>()(read.cache_key);
+}
+
 // Shortens the wait of a client that lacks only the latest index.
 void schedule_trigger(blocking_queries_ptr self, std::uint64_t ticket,
                       watcher& waiting) {
@@ -392,8 +404,13 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   added.on_equal = state.readers->on_equal_result(wanted, *newest);
   if (added.on_equal != equal_result::returns)
     added.result_hash = known_hash(self, *slot, wanted, *newest);
-  if (wanted.options.wait > http::trigger_interval)
-    added.trigger_at = state.time->now() + http::trigger_interval;
+  const auto now = state.time->now();
+  const auto paced = trigger_slot(wanted, asked.client);
+  const auto trigger_at =
+      (paced ? state.readers->source().triggers.last(*paced) : now) +
+      http::trigger_interval;
+  if (trigger_at < now + wanted.options.wait)
+    added.trigger_at = trigger_at;
   if (needs_latest_index(*newest, wanted))
     schedule_trigger(self, ticket, added);
   state.tickets.emplace(ticket, slot.get());
@@ -423,6 +440,11 @@ void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
     return;
   auto asked = found->second->asked;
   auto client = found->second->client;
+  const auto& expired = found->second->watchers.at(ticket);
+  if (const auto slot = trigger_slot(*asked, expired.client);
+      slot && !expired.trigger_at)
+    self->state.readers->source().triggers.record(*slot,
+                                                  self->state.time->now());
   auto one = take(self->state, found->second, ticket);
   tell(self, one.who, one.number, asked, client);
 }

@@ -2,6 +2,7 @@
 """Blocking queries report their true index, and wake as in Consul."""
 
 import concurrent.futures
+import itertools
 import time
 
 from node import Node, check, equal, main, test, until
@@ -52,7 +53,9 @@ def other_node(binary, home):
         for path, index in indexes.items():
             began = time.monotonic()
             equal(index_of(node, path, index), index_of(server, path), path)
-            check(time.monotonic() - began > 0.25, f"{path} did not wait")
+            is_trigger = path == "/v1/catalog/services"
+            check(is_trigger or time.monotonic() - began > 0.25,
+                  f"{path} did not wait")
     register(server, "mine", 2, "warning")
     for path, index in indexes.items():
         check(index_of(agent, path, index, "5m") > index, path)
@@ -103,13 +106,13 @@ def cached(binary, home):
     check(response.index >= index, f"index {index} became {response.index}")
 
 
-def check_triggers(nodes, paths, write):
-    """A write that leaves the results as they are ends the queries, but not in
-    their first second."""
+def check_triggers(nodes, paths, write, delay=0.9):
+    """A write that leaves the results as they are ends the queries, but not
+    before the delay."""
     def wait(node, path, first):
         began = time.monotonic()
         response = node.http("GET", f"{path}&index={first.index}").ok()
-        check(time.monotonic() - began > 0.9, f"{path} returned at once")
+        check(time.monotonic() - began > delay, f"{path} returned at once")
         check(response.index > first.index, f"{path} repeated its index")
         equal(response.body, first.body, path)
 
@@ -134,12 +137,26 @@ def service_list(binary, home):
                   lambda: server.put("/v1/catalog/deregister",
                                      {"Node": "other"})):
         check_triggers(nodes, [f"{path}?stale", f"{path}?filter=Node==mine"],
-                       write)
+                       write, delay=0)
     for port, query in enumerate(("?stale", "?cached"), 2):
         index = agent.http("GET", path + query).ok().index
         register(server, "mine", port)
         check(agent.http("GET", f"{path}{query}&index={index}").index > index,
               "a change between two requests was missed")
+
+
+@test("the list of services combines the changes of a second")
+def service_list_pacing(binary, home):
+    server, _ = nodes = start(binary, home)
+    path = "/v1/catalog/services"
+    ports = itertools.count(2)
+    for node in nodes:
+        index = node.http("GET", path).ok().index
+        began = time.monotonic()
+        for _ in range(3):
+            register(server, "other", next(ports))
+            index = node.http("GET", f"{path}?index={index}").ok().index
+        check(time.monotonic() - began > 1.9, "three responses within 2 s")
 
 
 @test("a query is a trigger for the records that it does not select")

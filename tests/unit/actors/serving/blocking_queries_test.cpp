@@ -89,6 +89,76 @@ TEST_CASE_FIXTURE(watch_fixture,
   CHECK(answered() == numbers{1, 3});
 }
 
+struct trigger_fixture : watch_fixture {
+  std::uint16_t port = 0;
+
+  trigger_fixture() { change_instance(); }
+
+  void change_instance() {
+    auto web = register_node("n");
+    web.service.emplace();
+    web.service->id = web.service->name = "web";
+    web.service->port = ++port;
+    raft.put(web);
+  }
+  // Requests the list from that host, and then changes an instance.
+  void watch_change(std::uint64_t number, const std::string& node = "a") {
+    auto read = asks(query_kind::catalog_services, "");
+    read->options.index =
+        storage::index_of(*raft.readers->state.newest().shared(), read->query);
+    world.tell(keeper, at::watch::value,
+               watch_request{session, number, std::move(read),
+                             std::make_shared<waiting_client>(
+                                 waiting_client{node, "127.0.0.1", ""})});
+    change_instance();
+    world.pass(20ms);
+  }
+};
+
+TEST_CASE_FIXTURE(trigger_fixture,
+                  "an unchanged list of services wakes once a second") {
+  watch_change(1);
+  REQUIRE(answered() == numbers{1});
+  watch_change(2);
+  world.pass(900ms);
+  change_instance();
+  CHECK(answered() == numbers{1});
+  world.pass(100ms);
+  CHECK(answered() == numbers{1, 2});
+}
+
+TEST_CASE_FIXTURE(trigger_fixture,
+                  "a client that pauses between requests is not delayed") {
+  watch_change(1);
+  world.pass(1s);
+  REQUIRE(answered() == numbers{1});
+  SUBCASE("by a change during its next request") {
+    watch_change(2);
+  }
+  SUBCASE("by a change during the pause") {
+    change_instance();
+    watch(2, asks(query_kind::catalog_services, ""), heard[0].answer->index);
+    world.pass(20ms);
+  }
+  CHECK(answered() == numbers{1, 2});
+}
+
+TEST_CASE_FIXTURE(trigger_fixture, "a trigger does not delay another host's") {
+  watch_change(1, "a");
+  watch_change(2, "b");
+  CHECK(answered() == numbers{1, 2});
+}
+
+TEST_CASE_FIXTURE(trigger_fixture, "a wait that expires delays no trigger") {
+  watch(1, query_kind::catalog_services, "");
+  while (heard.empty())
+    world.pass(100ms);
+  watch(2, query_kind::catalog_services, "");
+  change_instance();
+  world.pass(20ms);
+  CHECK(answered() == numbers{1, 2});
+}
+
 TEST_CASE_FIXTURE(watch_fixture, "a key does not wake the catalogue's "
                                  "watchers") {
   raft.put(register_node("n"));
