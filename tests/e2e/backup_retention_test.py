@@ -59,7 +59,7 @@ def server(binary, home, name, *flags, **options):
 @test("a rehearsal reports the backups of production, and expires only its own")
 def rehearsal(binary, home):
     real = Host(binary, "real", snapshot=schedule(home)).start()
-    until("a backup", lambda: backups(home))
+    until("two backups", lambda: len(backups(home)) >= 2)
     real.as_owner("snapshot", "save", home / "saved").ok()
     copy = Host(binary, "copy", snapshot=schedule(home)).start()
     copy.new_token()

@@ -247,7 +247,8 @@ class Node:
 
     def log(self):
         """Includes the lines of the requests that were answered so far."""
-        deadline = time.monotonic() + 1
+        # On a busy disk, one write can take seconds.
+        deadline = time.monotonic() + DEADLINE
         while self.is_logging() and time.monotonic() < deadline:
             time.sleep(0.001)
         return self.log_path.read_text(errors="replace")
