@@ -44,7 +44,7 @@ struct read_options {
 
 /// Programs use a new index of one query as the signal to repeat others, so a
 /// blocking query reports it even with an unchanged result. Such responses to a
-/// client are this far apart, which combines the changes of a deploy.
+/// client are about this far apart, which combines the changes of a deploy.
 inline constexpr span trigger_interval = std::chrono::seconds(1);
 
 /// Marks an agent's request on behalf of any number of its clients.

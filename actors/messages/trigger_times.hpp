@@ -1,30 +1,38 @@
 #pragma once
 
-// When each client was last woken for an unchanged list of services. Its next
-// request may arrive on another loop, so the `blocking_queries` of all loops
-// share this.
+// When each recent index first ended a query for an unchanged list of services.
+// A client's next request names that index, so pacing needs no client identity.
+// The request may arrive on another loop, so all loops share this.
 
 #include "protocol/base/time.hpp"
 
-#include <array>
-#include <atomic>
-#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <mutex>
 
 namespace praetor::actors {
 
-/// Its size is fixed. Clients that share a slot only delay each other's
-/// triggers, by no more than `http::trigger_interval` from their requests.
 class trigger_times {
 public:
-  void record(std::size_t client_hash, instant now) {
-    slots_[client_hash % slots_.size()].store(now, std::memory_order_relaxed);
+  /// Clients with `index` get no trigger before `next`, unless an earlier time
+  /// is recorded.
+  void record(std::uint64_t index, instant next, instant now) {
+    const std::scoped_lock guard(mutex_);
+    while (!next_.empty() && next_.begin()->second <= now &&
+           next_.begin()->first != index)
+      next_.erase(next_.begin());
+    next_.emplace(index, next);
   }
-  instant last(std::size_t client_hash) const {
-    return slots_[client_hash % slots_.size()].load(std::memory_order_relaxed);
+  /// The earliest time of a trigger for a client with `index`.
+  instant next(std::uint64_t index, instant now) const {
+    const std::scoped_lock guard(mutex_);
+    const auto found = next_.find(index);
+    return found == next_.end() ? now : found->second;
   }
 
 private:
-  std::array<std::atomic<instant>, 4096> slots_{};
+  mutable std::mutex mutex_;
+  std::map<std::uint64_t, instant> next_;
 };
 
 } // namespace praetor::actors

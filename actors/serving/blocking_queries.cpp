@@ -88,16 +88,10 @@ client_id watching_client(const http::read_action& read,
                 : client_id{};
 }
 
-// The client's slot in `trigger_times`, for the list of services. Programs poll
-// that list with pauses, after which they must not wait again.
-std::optional<std::size_t> trigger_slot(const http::read_action& read,
-                                        const waiting_client_ptr& client) {
-  if (read.query.kind != model::query_kind::catalog_services)
-    return std::nullopt;
-  const auto host =
-      client ? client_at(client->address, client->node) : client_id{};
-  return static_cast<std::size_t>(host) ^
-         std::hash<std::string>()(read.cache_key);
+// Programs poll the list of services with pauses, after which they must not
+// wait again. Its interval therefore starts at the previous trigger.
+bool is_paced_by_index(const http::read_action& read) {
+  return read.query.kind == model::query_kind::catalog_services;
 }
 
 // Shortens the wait of a client that lacks only the latest index.
@@ -139,8 +133,13 @@ std::size_t known_hash(blocking_queries_ptr self, group& waiting,
 void tell(blocking_queries_ptr self, const watcher_actor& who,
           std::uint64_t number,
           const std::shared_ptr<const http::read_action>& asked,
-          client_id client) {
+          client_id client, bool is_trigger = false) {
   auto send = [=](const http::rendered_ptr& made) {
+    if (is_trigger && is_paced_by_index(*asked)) {
+      const auto now = self->state.time->now();
+      self->state.readers->source().triggers.record(
+          made->index, now + http::trigger_interval, now);
+    }
     self->send(who, at::watch::value, watch_answer{number, made});
   };
   self->state.readers->renew_rights(self, *asked, [=] {
@@ -405,10 +404,10 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   if (added.on_equal != equal_result::returns)
     added.result_hash = known_hash(self, *slot, wanted, *newest);
   const auto now = state.time->now();
-  const auto paced = trigger_slot(wanted, asked.client);
   const auto trigger_at =
-      (paced ? state.readers->source().triggers.last(*paced) : now) +
-      http::trigger_interval;
+      is_paced_by_index(wanted)
+          ? state.readers->source().triggers.next(wanted.options.index, now)
+          : now + http::trigger_interval;
   if (trigger_at < now + wanted.options.wait)
     added.trigger_at = trigger_at;
   if (needs_latest_index(*newest, wanted))
@@ -440,13 +439,8 @@ void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
     return;
   auto asked = found->second->asked;
   auto client = found->second->client;
-  const auto& expired = found->second->watchers.at(ticket);
-  if (const auto slot = trigger_slot(*asked, expired.client);
-      slot && !expired.trigger_at)
-    self->state.readers->source().triggers.record(*slot,
-                                                  self->state.time->now());
   auto one = take(self->state, found->second, ticket);
-  tell(self, one.who, one.number, asked, client);
+  tell(self, one.who, one.number, asked, client, !one.trigger_at);
 }
 
 void on_unwatch(blocking_queries_ptr self, const watcher_actor& who,

@@ -92,7 +92,12 @@ TEST_CASE_FIXTURE(watch_fixture,
 struct trigger_fixture : watch_fixture {
   std::uint16_t port = 0;
 
-  trigger_fixture() { change_instance(); }
+  // The fake log records no topics, so the list counts as unchanged from here.
+  trigger_fixture() {
+    change_instance();
+    change_instance();
+    raft.readers->state.topics.reset(*raft.readers->state.newest().shared());
+  }
 
   void change_instance() {
     auto web = register_node("n");
@@ -101,15 +106,13 @@ struct trigger_fixture : watch_fixture {
     web.service->port = ++port;
     raft.put(web);
   }
-  // Requests the list from that host, and then changes an instance.
-  void watch_change(std::uint64_t number, const std::string& node = "a") {
-    auto read = asks(query_kind::catalog_services, "");
-    read->options.index =
-        storage::index_of(*raft.readers->state.newest().shared(), read->query);
-    world.tell(keeper, at::watch::value,
-               watch_request{session, number, std::move(read),
-                             std::make_shared<waiting_client>(
-                                 waiting_client{node, "127.0.0.1", ""})});
+  void watch_from(std::uint64_t number, modify_index index) {
+    watch(number, asks(query_kind::catalog_services, ""), index);
+    world.pass(20ms);
+  }
+  // Requests the list with its current index, and then changes an instance.
+  void watch_change(std::uint64_t number) {
+    watch(number, query_kind::catalog_services, "");
     change_instance();
     world.pass(20ms);
   }
@@ -137,16 +140,28 @@ TEST_CASE_FIXTURE(trigger_fixture,
   }
   SUBCASE("by a change during the pause") {
     change_instance();
-    watch(2, asks(query_kind::catalog_services, ""), heard[0].answer->index);
-    world.pass(20ms);
+    watch_from(2, heard[0].answer->index);
   }
   CHECK(answered() == numbers{1, 2});
 }
 
-TEST_CASE_FIXTURE(trigger_fixture, "a trigger does not delay another host's") {
-  watch_change(1, "a");
-  watch_change(2, "b");
-  CHECK(answered() == numbers{1, 2});
+TEST_CASE_FIXTURE(trigger_fixture,
+                  "programs on one host do not delay each other's triggers") {
+  const auto first_index =
+      storage::index_of(*raft.readers->state.newest().shared(),
+                        asks(query_kind::catalog_services, "")->query);
+  watch_change(1);
+  world.pass(600ms);
+  SUBCASE("with the same index") {}
+  SUBCASE("with a later index") {
+    change_instance();
+  }
+  watch_from(2, first_index);
+  REQUIRE(answered() == numbers{1, 2});
+  change_instance();
+  world.pass(400ms);
+  watch_from(3, heard[0].answer->index);
+  CHECK(answered() == numbers{1, 2, 3});
 }
 
 TEST_CASE_FIXTURE(trigger_fixture, "a wait that expires delays no trigger") {
