@@ -299,6 +299,8 @@ void publish_freshness(raft_peer_state& state);
 void watch_progress(raft_peer_ptr self);
 /// Reports a save that hangs, and fails the writes that would wait for it.
 void check_disk_stall(raft_peer_ptr self);
+/// A tick that is long overdue shows that waiting messages may be as old.
+void note_standstill(raft_peer_state& state, instant now);
 
 // -- peer_quota.cpp
 

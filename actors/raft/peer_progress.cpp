@@ -33,11 +33,20 @@ void notify_of_lag(raft_peer_state& state, instant now) {
 
 } // namespace
 
+void note_standstill(raft_peer_state& state, instant now) {
+  const auto& core = *state.core;
+  if (state.tick_due != instant{} &&
+      now > state.tick_due + current_lag_max(core))
+    state.recency.on_standstill(state.tick_due,
+                                now + 2 * core.chosen().heartbeat);
+}
+
 void note_append(raft_peer_state& state, const raft::append_entries& append,
                  instant now) {
   if (append.in_term < state.core->current_term())
     return;
   state.readers->raft.set_last_contact(now);
+  note_standstill(state, now);
   state.recency.on_append(append, now);
   publish_freshness(state);
 }

@@ -38,6 +38,7 @@ void tick_soon(raft_peer_ptr self) {
 void tick(raft_peer_ptr self) {
   auto& state = self->state;
   auto now = state.time->now();
+  note_standstill(state, now);
   auto due = std::exchange(state.tick_due, instant{});
   state.tick_was_put_off =
       !state.tick_was_put_off && due != instant{} && now > due + raft_tick_late;

@@ -35,6 +35,7 @@ void freshness::on_append(const append_entries& append, instant now) {
     queue_time_ = {};
     inherited_ = {};
     sent_at_ = sent_at;
+    has_term_from_standstill_ = true;
   } else {
     queue_time_ += elapsed - elapsed / clock_drift_divisor;
   }
@@ -53,8 +54,18 @@ void freshness::on_append(const append_entries& append, instant now) {
       break;
     inherited_ = std::max(inherited_, sent.index);
   }
+  // The first appends of a leader have no earlier one to show their delay.
+  if (now >= standstill_read_by_)
+    has_term_from_standstill_ = false;
   if (append.commit >= inherited_)
-    on_commit(append.commit, now - queue_time_);
+    on_commit(append.commit, has_term_from_standstill_ ? standstill_began_
+                                                       : now - queue_time_);
+}
+
+void freshness::on_standstill(instant began, instant read_by) {
+  if (began >= standstill_read_by_)
+    standstill_began_ = began;
+  standstill_read_by_ = read_by;
 }
 
 std::optional<instant> freshness::complete_at(log_index applied) {

@@ -19,6 +19,9 @@ public:
   void on_commit(log_index commit, instant time);
   /// The same for a follower, less the time that the message spent in queues.
   void on_append(const append_entries& append, instant now);
+  /// This server stood still from `began`, and has read by `read_by` what was
+  /// sent to it meanwhile.
+  void on_standstill(instant began, instant read_by);
   /// Nothing until the state has reached a commit index for the first time.
   std::optional<instant> complete_at(log_index applied);
 
@@ -36,6 +39,9 @@ private:
   std::int64_t sent_at_ = 0;
   instant received_at_{};
   span queue_time_{};
+  instant standstill_began_{};
+  instant standstill_read_by_{};
+  bool has_term_from_standstill_ = false;
 };
 
 } // namespace praetor::raft

@@ -47,6 +47,17 @@ TEST_CASE_FIXTURE(following, "appends that queued up are no proof of it") {
   CHECK(age(append.commit) == 0s);
 }
 
+TEST_CASE_FIXTURE(following, "a leader elected in a standstill may be gone") {
+  receive(5, 50ms, 50ms);
+  state.on_standstill(now, now + 1min + 100ms);
+  now += 1min;
+  append.in_term = {2};
+  receive(20, 50ms, 0s);
+  CHECK(age(append.commit) == 1min);
+  receive(2, 50ms, 50ms);
+  CHECK(age(append.commit) == 0s);
+}
+
 TEST_CASE_FIXTURE(following, "a new leader's commit index may be too low") {
   receive(5, 50ms, 50ms);
   append.in_term = {2};
