@@ -448,8 +448,10 @@ void network::deliver_answer(const letter& one) {
                      .substr(io::frame_header_bytes);
   auto what = io::read_payload(system_, one.kind, payload);
   PRAETOR_ASSERT(what);
+  // A view that has failed for a while waits for a leader to read again.
   note_overtaking(one, what->match_elements<remote_reply>() &&
-                           what->get_as<remote_reply>(0).is_read);
+                           what->get_as<remote_reply>(0).is_read &&
+                           what->get_as<remote_reply>(0).source.leader_known);
   trace_.line(time_.now(), [&] {
     return std::to_string(one.from.server) + ">" + std::to_string(one.to) +
            " answer " + caf::to_string(*what);

@@ -217,6 +217,11 @@ std::vector<finding> readers::compare() const {
       --rights;
     auto right = right_answer(query, past.data.latest(), past.rights[rights]);
     const auto& believed = caller.believed;
+    // A server may apply the token's last edit together with its deletion.
+    if (believed && rights > 0 && rights + 1 < past.rights.size() &&
+        past.rights.end_of(rights) - past.rights.end_of(rights - 1) < 10ms &&
+        !agrees(query, believed->content, right))
+      right = right_answer(query, past.data.latest(), past.rights[rights - 1]);
     if (!believed || caller.has_error)
       findings.push_back({"a caller gets errors", query.describe()});
     else if (!agrees(query, believed->content, right))
