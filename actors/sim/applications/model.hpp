@@ -4,6 +4,7 @@
 // last registered or reported, and what the operator ordered on each host.
 
 #include "actors/sim/applications/lookup.hpp"
+#include "protocol/base/time.hpp"
 
 #include <optional>
 #include <vector>
@@ -27,8 +28,9 @@ struct process {
   bool is_in_maintenance = false;
   /// No result of its check has been, or could be assumed to be, a failure.
   bool has_always_passed = true;
-  bool failed_for_outage = false;        // its last probe found no leader
-  bool has_failed_beside_leader = false; // since its last passing probe
+  bool failed_for_outage = false; // its last probe found no leader
+  /// Kept until a probe passes after a later commit.
+  std::optional<instant> failed_beside_leader_at = {};
   std::string token = {}; // of its last acknowledged registration
   /// A restore has since given the catalog a tag, which overrides this one.
   bool has_restored_tag = false;

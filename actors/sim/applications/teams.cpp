@@ -117,7 +117,7 @@ void teams::probe(std::size_t host, const model::check_definition& check,
   auto is_pending = std::make_shared<bool>(true);
   site_.cluster.time.after(agent::recheck_patience, [=, this, &running] {
     if (*is_pending && site_.cluster.leader()) {
-      running.has_failed_beside_leader = true;
+      running.failed_beside_leader_at = site_.now();
       running.failed_for_outage = false;
     }
   });
@@ -128,9 +128,12 @@ void teams::probe(std::size_t host, const model::check_definition& check,
               const bool passes = response.status == 200;
               running.has_always_passed = running.has_always_passed && passes;
               // The write of such a failure may commit after the next outage.
-              auto& is_excused = running.has_failed_beside_leader;
-              is_excused = !passes && (is_excused || site_.cluster.leader());
-              running.failed_for_outage = !passes && !is_excused;
+              auto& excused_at = running.failed_beside_leader_at;
+              if (!passes && site_.cluster.leader())
+                excused_at = site_.now();
+              else if (passes && excused_at < site_.past.last_commit_time())
+                excused_at.reset();
+              running.failed_for_outage = !passes && !excused_at;
               done(passes);
             });
 }
