@@ -67,6 +67,7 @@ struct stored_copy {
   std::uint64_t watch = 0;
   instant watched_at = instant::min(); // when that last began or ended
   modify_index watched_through = 0;    // see `answer_store::watched_through`
+  bool watch_needs_leader = false;
 
   /// With `weighted_order`, the first address of recent DNS responses. They
   /// stand in for the weights, which address records lack.

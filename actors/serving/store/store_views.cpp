@@ -13,6 +13,7 @@ request_plan answer_store::begin_fetch(stored_read& read, std::uint64_t ticket,
       !outage_start_) {
     settle(*copy);
     copy->watch = ticket;
+    copy->watch_needs_leader = read.request.max_age < span{};
     copy->watched_at = now;
   }
   return plan_for(read, now);

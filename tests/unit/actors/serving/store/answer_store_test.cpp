@@ -521,6 +521,22 @@ TEST_CASE_FIXTURE(followed_host, "a watch that stayed silent keeps its copy") {
   CHECK(find(target) == "instances");
 }
 
+TEST_CASE_FIXTURE(host, "a new watch may be silent for lack of a leader") {
+  const auto* const target = "/v1/catalog/service/web?stale&index=1";
+  answers->note_contact(now, {});
+  put(target, "instances");
+  put(web, "another instance", 2);
+  auto watch = begin(target);
+  SUBCASE("unless it is a stale read") {}
+  SUBCASE("in the default consistency mode") {
+    watch.request.max_age = span::min();
+  }
+  answers->begin_fetch(watch, 1, now);
+  answers->note_contact(now += 2s, {});
+  answers->set_level(agent::service_level::none, now);
+  CHECK(find(target) == (watch.request.max_age < 0s ? "none" : "instances"));
+}
+
 TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
   const auto read = begin(web);
   const auto version =
