@@ -84,6 +84,16 @@ def restart_with_copies(client, home, *tokens):
     relaunch(client)
 
 
+def check_change_outlasts(server, client, home, app):
+    """The token gets a change that its host saw before the server died."""
+    move_instance(server)
+    see_by_dns(client)
+    until_refreshed(home)
+    wanted = read_all(server, app)
+    server.kill()
+    equal(read_all(client, app), wanted)
+
+
 @test("each unused token gets a change, with its own permissions")
 def own_permissions(binary, home):
     server, client = start(binary, home, acl=ACL)
@@ -174,12 +184,7 @@ def no_acls(binary, home):
     server, client = start(binary, home)
     app = {"X-Consul-Token": "ignored"}
     restart_with_copies(client, home, app)
-    move_instance(server)
-    see_by_dns(client)
-    until_refreshed(home)
-    wanted = read_all(server, app)
-    server.kill()
-    equal(read_all(client, app), wanted)
+    check_change_outlasts(server, client, home, app)
 
 
 @test("a token that is unused since an upgrade gets a change", extended=True)
@@ -195,12 +200,7 @@ def upgrade(binary, home, released):
     equal(is_saved(home, ADDRESS), True)
     client.binary = binary
     relaunch(client)
-    move_instance(server)
-    see_by_dns(client)
-    until_refreshed(home)
-    wanted = read_all(server, app)
-    server.kill()
-    equal(read_all(client, app), wanted)
+    check_change_outlasts(server, client, home, app)
 
 
 if __name__ == "__main__":
