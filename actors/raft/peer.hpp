@@ -295,12 +295,12 @@ void fail_proposers(raft_peer_ptr self, const char* why);
 
 void note_append(raft_peer_state& state, const raft::append_entries& append,
                  instant now);
+/// How old the state may be and still count as current.
+span current_lag_max(const raft::core& core);
 void publish_freshness(raft_peer_state& state);
 void watch_progress(raft_peer_ptr self);
 /// Reports a save that hangs, and fails the writes that would wait for it.
 void check_disk_stall(raft_peer_ptr self);
-/// A tick that is long overdue shows that waiting messages may be as old.
-void note_standstill(raft_peer_state& state, instant now);
 
 // -- peer_quota.cpp
 
@@ -322,6 +322,8 @@ void watch_quota(raft_peer_ptr self);
 void tick(raft_peer_ptr self);
 /// The next tick comes within `raft_tick`.
 void tick_soon(raft_peer_ptr self);
+/// A tick that is long overdue shows that waiting messages may be as old.
+void note_standstill(raft_peer_state& state, instant now);
 
 // -- peer_metrics.cpp
 

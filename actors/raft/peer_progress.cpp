@@ -11,11 +11,6 @@ namespace {
 // Blocking queries on a server that stays behind return this often.
 constexpr span lag_notice_interval = std::chrono::seconds(10);
 
-// An election after a crash is over a little sooner.
-span current_lag_max(const raft::core& core) {
-  return core.chosen().election_timeout * 5 / 2;
-}
-
 // All servers apply the same commands, so a backlog is no reason to leave one.
 void notify_of_lag(raft_peer_state& state, instant now) {
   auto& shared = *state.readers;
@@ -33,12 +28,9 @@ void notify_of_lag(raft_peer_state& state, instant now) {
 
 } // namespace
 
-void note_standstill(raft_peer_state& state, instant now) {
-  const auto& core = *state.core;
-  if (state.tick_due != instant{} &&
-      now > state.tick_due + current_lag_max(core))
-    state.recency.on_standstill(state.tick_due,
-                                now + 2 * core.chosen().heartbeat);
+// An election after a crash is over a little sooner.
+span current_lag_max(const raft::core& core) {
+  return core.chosen().election_timeout * 5 / 2;
 }
 
 void note_append(raft_peer_state& state, const raft::append_entries& append,

@@ -25,10 +25,20 @@ span time_to_tick(const raft::core& core, instant now) {
 // After a standstill, what has come meanwhile is read first. A leader on the
 // same machine has stood still too, and gets the time to speak again.
 span time_after_standstill(const raft::core& core) {
-  return core.is_leader() ? span{} : 2 * core.chosen().heartbeat;
+  return 2 * core.chosen().heartbeat;
+}
+
+bool is_tick_late(const raft_peer_state& state, instant now, span tolerance) {
+  return state.tick_due != instant{} && now > state.tick_due + tolerance;
 }
 
 } // namespace
+
+void note_standstill(raft_peer_state& state, instant now) {
+  if (is_tick_late(state, now, current_lag_max(*state.core)))
+    state.recency.on_standstill(state.tick_due,
+                                now + time_after_standstill(*state.core));
+}
 
 void tick_soon(raft_peer_ptr self) {
   if (self->state.tick_due > self->state.time->now() + raft_tick)
@@ -39,11 +49,13 @@ void tick(raft_peer_ptr self) {
   auto& state = self->state;
   auto now = state.time->now();
   note_standstill(state, now);
-  auto due = std::exchange(state.tick_due, instant{});
   state.tick_was_put_off =
-      !state.tick_was_put_off && due != instant{} && now > due + raft_tick_late;
+      !state.tick_was_put_off && is_tick_late(state, now, raft_tick_late);
+  state.tick_due = {};
   if (state.tick_was_put_off)
-    return tick_after(self, time_after_standstill(*state.core));
+    return tick_after(self, state.core->is_leader()
+                                ? span{}
+                                : time_after_standstill(*state.core));
   state.core->tick(now);
   note_roster(self);
   perform(self);
