@@ -1,0 +1,181 @@
+// The copies of a token whose secret the agent has not seen since its restart.
+
+#include "tests/unit/actors/serving/store/store_hosts.hpp"
+
+namespace answer_store_test {
+
+// An application's token has read the service, and then the agent restarts.
+struct restarted_host : followed_host {
+  const std::string app = token;
+  std::string needed_witness = "dns";
+  bool ignores_hashes = false;
+  std::vector<hashed_token> received;
+
+  void read_and_restart() {
+    put(web, body);
+    save();
+    start();
+    answers->set_dns_token("dns");
+  }
+  remote_reply respond(const remote_request& rpc) override {
+    const auto& hashed = rpc.plan.hashed;
+    if (!hashed)
+      return reply(body, index);
+    received.push_back(*hashed);
+    if (std::ranges::count(hashed->witnesses, needed_witness) == 0)
+      return {.status = hashed_token::refused_status};
+    remote_reply made{
+        .status = 200,
+        .content_type = "application/json",
+        .body = body,
+        .is_read = true,
+        .source = {index},
+        .facts = {.state_index = index, .grant = grant, .serial = ++serial}};
+    if (!ignores_hashes)
+      made.facts.token_topic =
+          static_cast<std::uint32_t>(notices::token_topic(app));
+    answers->note_reply("", made.facts, now);
+    return made;
+  }
+  std::string find_in_outage() {
+    answers->set_level(agent::service_level::none, now);
+    token = app;
+    return find(web);
+  }
+};
+
+TEST_CASE_FIXTURE(restarted_host, "an unused token's copy follows changes") {
+  read_and_restart();
+  run(5s);
+  change(web_topic, "second");
+  run(2s);
+  CHECK(received.size() == 2);
+  CHECK(received.front().digest == token_digest("id", app));
+  CHECK(notices::topic{received.front().topic} == notices::token_topic(app));
+  CHECK(find_in_outage() == "second");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "its grant is not the anonymous token's") {
+  token = "";
+  grant = {3};
+  put("/v1/query/q/execute?stale", "anonymous");
+  token = app;
+  grant = {7};
+  read_and_restart();
+  for (int i = 0; i < 2; ++i)
+    for (const auto& [read, rpc] : answers->take_work(agents, now += 2s).reads)
+      if (rpc.plan.hashed)
+        answers->complete(read, respond(rpc), now);
+  REQUIRE(received.size() == 1);
+  token = "";
+  CHECK(find("/v1/query/q/execute?stale") == "anonymous");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "its copy follows new permissions") {
+  read_and_restart();
+  run(5s);
+  grant = {8};
+  change(notices::token_topic(app), "fewer");
+  run(30s);
+  CHECK(find_in_outage() == "fewer");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a refusal lasts until there is a witness") {
+  needed_witness = "witness";
+  read_and_restart();
+  run(5s);
+  change(web_topic, "second");
+  run(5min);
+  CHECK(received.size() == 1);
+  SUBCASE("the copy answers") {
+    CHECK(find_in_outage() == "first");
+  }
+  SUBCASE("it reads the service") {
+    token = needed_witness;
+    put(web, body, index);
+    run(200ms);
+    CHECK(find_in_outage() == "second");
+  }
+  SUBCASE("it becomes the DNS token") {
+    answers->set_dns_token(needed_witness);
+    run(2s);
+    CHECK(find_in_outage() == "second");
+  }
+}
+
+TEST_CASE_FIXTURE(restarted_host, "each witness is tried once") {
+  needed_witness = "witness";
+  token = needed_witness;
+  put(web, body);
+  token = app;
+  read_and_restart();
+  run(5s);
+  token = "narrow";
+  for (int i = 0; i < 10; ++i) {
+    put(web, body, index);
+    run(2s);
+    change(web_topic, std::to_string(i));
+  }
+  CHECK(received.size() == 4); // for each of the two copies, twice
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a witness can come before the change") {
+  needed_witness = "witness";
+  SUBCASE("it is new") {}
+  SUBCASE("its own saved copy is unchanged") {
+    token = needed_witness;
+    put(web, body);
+    token = app;
+  }
+  read_and_restart();
+  run(5s);
+  token = needed_witness;
+  put(web, body, index);
+  const auto refusals = received.size();
+  run(5s);
+  CHECK(received.size() == refusals + 1);
+  change(web_topic, "second");
+  run(30s);
+  CHECK(find_in_outage() == "second");
+}
+
+TEST_CASE_FIXTURE(followed_host, "status 401 delays a refresh with a secret") {
+  put(web, body);
+  save();
+  start();
+  begin(web);
+  for (int i = 0; i < 100; ++i)
+    for (const auto& item : answers->take_work(agents, now += 100ms).reads) {
+      answers->complete(item.first, {.status = 401}, now);
+      ++refreshes;
+    }
+  CHECK(refreshes == 1);
+}
+
+TEST_CASE_FIXTURE(restarted_host, "another datacenter needs the secret") {
+  const auto* const remote = "/v1/health/service/web?stale&dc=dc2";
+  grant = {token_grant::no_acls};
+  put(remote, "remote");
+  read_and_restart();
+  run(1min);
+  CHECK(find(remote) == "remote");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a server that ignores the hash is ignored") {
+  ignores_hashes = true;
+  std::string wanted = "first";
+  SUBCASE("with ACLs") {
+    read_and_restart();
+    grant = {3};
+  }
+  SUBCASE("unless ACLs are disabled") {
+    grant = {token_grant::no_acls};
+    read_and_restart();
+    wanted = "anonymous";
+  }
+  body = "anonymous";
+  run(5s);
+  CHECK(find_in_outage() == wanted);
+}
+
+} // namespace answer_store_test
