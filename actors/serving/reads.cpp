@@ -76,9 +76,14 @@ void answer_here(const open_request& to, const serving_parts& with,
 
 bool exceeds_max_stale(const serving_parts& with,
                        const http::read_options& options) {
+  if (options.max_stale <= span{})
+    return false;
   auto& raft = with.readers->source().raft;
-  return options.max_stale > span{} && !raft.is_leader() &&
-         with.time->now() - raft.last_current() > options.max_stale;
+  const auto now = with.time->now();
+  const auto newest = with.readers->newest();
+  // A leader without a lease may already have a successor.
+  return now - raft.last_current() > options.max_stale &&
+         !raft.lease_covers(now, newest->applied);
 }
 
 // Whether `when_known` would neither wait nor record a metric.

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """What Consul's HTTP API and DNS interface gained or changed after 1.8."""
 
+import contextlib
+import http.client
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
 from cluster import Cluster
-from node import Node, contains, equal, main, run, test, until
+from faults import paused
+from node import HTTP_PORT, Node, contains, equal, main, run, test, until
 
 NXDOMAIN = 3
 ROOT = {"X-Consul-Token": "root"}
@@ -107,6 +110,23 @@ def former_leader(binary, home):
     cluster.others(leader)[0].kill()
     until("the leader steps down", lambda: not leader.get("/v1/status/leader"))
     leader.get("/v1/catalog/nodes?max_stale=5m")
+
+
+@test("max_stale holds on a paused leader that has not heard of its successor")
+def deposed_leader(binary, home):
+    cluster = Cluster(binary, home,
+                      config={"autopilot": {"cleanup_dead_servers": False}})
+    leader = cluster.leader()
+    leader.put("/v1/kv/key", "old")
+    path = "/v1/kv/key?raw&max_stale=1ms"
+    link = http.client.HTTPConnection(leader.address, HTTP_PORT, timeout=30)
+    with contextlib.closing(link):
+        link.request("GET", path)
+        equal(link.getresponse().read(), b"old")
+        with paused(leader):
+            cluster.leader(cluster.others(leader)).put("/v1/kv/key", "new")
+            link.request("GET", path)
+        equal(link.getresponse().read(), b"new")
 
 
 @test("failover targets, global usage, ?datacenter, the dc label and "
