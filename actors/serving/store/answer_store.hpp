@@ -202,6 +202,7 @@ private:
   bool is_covered(const stored_copy& copy) const;
   bool is_covered(const token_state& token) const;
   modify_index known_through(const stored_copy& copy) const;
+  bool has_running_watch(const stored_copy& copy) const;
   modify_index watched_through(const stored_copy& copy) const;
   instant known_at(const stored_copy& copy) const;
   bool is_behind(const stored_copy& copy) const;

@@ -96,14 +96,20 @@ modify_index answer_store::known_through(const stored_copy& copy) const {
   return index;
 }
 
+// A follower holds a new query for a dead leader while it still reports that it
+// is current.
+bool answer_store::has_running_watch(const stored_copy& copy) const {
+  return copy.watch != 0 &&
+         (!copy.watch_needs_leader ||
+          watches_confirmed_ > copy.watched_at + watch_report_time);
+}
+
 // A watch that was silent for a round trip after a change was most likely not
-// affected by it. An outage leaves no time to make sure. But a follower holds a
-// new query for a dead leader while it still reports that it is current.
+// affected by it. An outage leaves no time to make sure.
 modify_index answer_store::watched_through(const stored_copy& copy) const {
-  const auto start_time = copy.watch_needs_leader ? watch_report_time : span{};
-  return copy.watch != 0 && copy.topic &&
+  return has_running_watch(copy) && copy.topic &&
                  watches_confirmed_ >
-                     std::max(copy.watched_at + start_time, copy.topic->seen_at)
+                     std::max(copy.watched_at, copy.topic->seen_at)
              ? copy.topic->seen
              : copy.watched_through;
 }

@@ -126,7 +126,7 @@ answer_store::need_of(const stored_copy& copy, instant now) const {
                              steady};
   if (!copy.content || has_lost_rights)
     return at_once;
-  if (copy.watch != 0)
+  if (has_running_watch(copy) || (copy.watch != 0 && !is_behind(copy)))
     return std::nullopt;
   const bool is_in_demand = copy.read_at > copy.refreshed_at;
   const bool is_optional =

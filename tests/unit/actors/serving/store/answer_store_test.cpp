@@ -409,6 +409,27 @@ TEST_CASE_FIXTURE(host, "a new watch may be silent for lack of a leader") {
   CHECK(find(target) == (watch.request.max_age < 0s ? "none" : "instances"));
 }
 
+TEST_CASE_FIXTURE(followed_host, "a copy is read again beside a new watch") {
+  const auto* const target = "/v1/health/state/critical?stale&index=1";
+  run(3s);
+  put(target, body);
+  auto watch = begin(target);
+  watch.request.max_age = span::min();
+  answers->begin_fetch(watch, 1, now);
+  int wanted_refreshes = 1;
+  SUBCASE("while it is new") {}
+  SUBCASE("but not once it must have started") {
+    run(3s);
+    wanted_refreshes = 0;
+  }
+  change(watch.request.about.topic, body);
+  put("/v1/health/state/any", "another check", index);
+  run(1500ms);
+  CHECK(refreshes == wanted_refreshes);
+  answers->set_level(agent::service_level::none, now);
+  CHECK(find(target) == body);
+}
+
 TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
   const auto read = begin(web);
   const auto version =
