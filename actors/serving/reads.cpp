@@ -16,6 +16,8 @@
 
 #include <caf/send.hpp>
 
+#include <limits>
+
 namespace praetor::actors {
 namespace {
 
@@ -80,10 +82,12 @@ bool exceeds_max_stale(const serving_parts& with,
     return false;
   auto& raft = with.readers->source().raft;
   const auto now = with.time->now();
-  const auto newest = with.readers->newest();
+  if (!raft.is_leader())
+    return now - raft.last_current() > options.max_stale;
   // A leader without a lease may already have a successor.
-  return now - raft.last_current() > options.max_stale &&
-         !raft.lease_covers(now, newest->applied);
+  const bool has_lease =
+      raft.lease_covers(now, std::numeric_limits<modify_index>::max());
+  return !has_lease && now - raft.complete_at() > options.max_stale;
 }
 
 // Whether `when_known` would neither wait nor record a metric.

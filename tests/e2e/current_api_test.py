@@ -3,6 +3,7 @@
 
 import contextlib
 import http.client
+import time
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
@@ -127,6 +128,36 @@ def deposed_leader(binary, home):
             cluster.leader(cluster.others(leader)).put("/v1/kv/key", "new")
             link.request("GET", path)
         equal(link.getresponse().read(), b"new")
+
+
+def consistency(node):
+    found = node.http("GET", "/v1/catalog/nodes?max_stale=1s")
+    return found.headers["X-Consul-Effective-Consistency"]
+
+
+@test("max_stale is not exceeded on a sole server that is applying a write")
+def sole_server(binary, home):
+    node = server(binary, home, "sole")
+    node.put("/v1/kv/key", "value")
+    with ThreadPoolExecutor(4) as pool:
+        writes = [pool.submit(node.put, "/v1/kv/key", f"{i}" * 100_000)
+                  for i in range(200)]
+        while not writes[-1].done():
+            equal(consistency(node), "stale")
+
+
+@test("max_stale is not exceeded on a leader whose transfer has failed")
+def failed_transfer(binary, home):
+    cluster = Cluster(binary, home,
+                      config={"autopilot": {"cleanup_dead_servers": False}})
+    leader = cluster.leader()
+    leader.put("/v1/kv/key", "value")
+    target = cluster.others(leader)[0]
+    target_id = target.get("/v1/agent/self")["Config"]["NodeID"]
+    with paused(target):
+        leader.http("POST", f"/v1/operator/raft/transfer-leader?id={target_id}")
+        time.sleep(1.5)  # the lease must have ended before max_stale
+        until("a stale read", lambda: consistency(leader) == "stale")
 
 
 @test("failover targets, global usage, ?datacenter, the dc label and "
