@@ -445,8 +445,9 @@ bool lacks_servers(const member_reconciler_state& state) {
     return false;
   if (!state.raft)
     return state.servers.servers.empty();
+  // A server can receive appends from a leader that its gossip has not found.
   return !state.leads &&
-         !state.readers->raft.current_leadership()->leader_known;
+         state.readers->raft.current_leadership()->leader_address.empty();
 }
 
 void tick(member_reconciler_ptr self) {
