@@ -119,13 +119,14 @@ def deposed_leader(binary, home):
                       config={"autopilot": {"cleanup_dead_servers": False}})
     leader = cluster.leader()
     leader.put("/v1/kv/key", "old")
-    path = "/v1/kv/key?raw&max_stale=1ms"
+    path = "/v1/kv/key?raw&max_stale=1s"
     link = http.client.HTTPConnection(leader.address, HTTP_PORT, timeout=30)
     with contextlib.closing(link):
         link.request("GET", path)
         equal(link.getresponse().read(), b"old")
         with paused(leader):
             cluster.leader(cluster.others(leader)).put("/v1/kv/key", "new")
+            time.sleep(1.5)  # the old value must be older than max_stale
             link.request("GET", path)
         equal(link.getresponse().read(), b"new")
 
