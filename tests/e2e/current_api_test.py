@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
 """What Consul's HTTP API and DNS interface gained or changed after 1.8."""
 
-import contextlib
-import http.client
-import time
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
 from cluster import Cluster
 from faults import paused
-from node import HTTP_PORT, Node, contains, equal, main, run, test, until
+from node import Node, contains, equal, main, read_answer, run, test, until
 
+MEMBER_FAILED = 4
 NXDOMAIN = 3
 ROOT = {"X-Consul-Token": "root"}
 DENY = {"acl": {"enabled": True, "default_policy": "deny",
@@ -113,22 +111,29 @@ def former_leader(binary, home):
     leader.get("/v1/catalog/nodes?max_stale=5m")
 
 
+def until_failed(node, via):
+    """Gossip takes several seconds for this, which exceeds `max_stale=1s`."""
+    until("gossip reports the failure", lambda: any(
+        member["Addr"] == node.address and member["Status"] == MEMBER_FAILED
+        for member in via.get("/v1/agent/members")))
+
+
 @test("max_stale holds on a paused leader that has not heard of its successor")
 def deposed_leader(binary, home):
     cluster = Cluster(binary, home,
                       config={"autopilot": {"cleanup_dead_servers": False}})
     leader = cluster.leader()
     leader.put("/v1/kv/key", "old")
-    path = "/v1/kv/key?raw&max_stale=1s"
-    link = http.client.HTTPConnection(leader.address, HTTP_PORT, timeout=30)
-    with contextlib.closing(link):
-        link.request("GET", path)
-        equal(link.getresponse().read(), b"old")
+    request = b"GET /v1/kv/key?raw&max_stale=1s HTTP/1.1\r\nHost: a\r\n\r\n"
+    with leader.connect() as client:
+        client.sendall(request)
+        equal(read_answer(client), (200, b"old"))
         with paused(leader):
-            cluster.leader(cluster.others(leader)).put("/v1/kv/key", "new")
-            time.sleep(1.5)  # the old value must be older than max_stale
-            link.request("GET", path)
-        equal(link.getresponse().read(), b"new")
+            successor = cluster.leader(cluster.others(leader))
+            successor.put("/v1/kv/key", "new")
+            until_failed(leader, successor)
+            client.sendall(request)
+        equal(read_answer(client), (200, b"new"))
 
 
 def consistency(node):
@@ -157,7 +162,7 @@ def failed_transfer(binary, home):
     target_id = target.get("/v1/agent/self")["Config"]["NodeID"]
     with paused(target):
         leader.http("POST", f"/v1/operator/raft/transfer-leader?id={target_id}")
-        time.sleep(1.5)  # the lease must have ended before max_stale
+        until_failed(target, leader)
         until("a stale read", lambda: consistency(leader) == "stale")
 
 
