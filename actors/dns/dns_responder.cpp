@@ -340,7 +340,7 @@ bool is_too_old(const dns_responder_state& state, const held_state& now,
   auto time = help.time->now();
   if (!can_serve_stale)
     return true;
-  if (allows_stale && time - source.raft.last_current() <= wanted.max_stale)
+  if (allows_stale && source.raft.age(time) <= wanted.max_stale)
     return false;
   return !source.raft.lease_covers(time, now->applied);
 }

@@ -138,6 +138,17 @@ public:
     return std::min(std::max(last_contact(), lease_end), complete_at());
   }
 
+  /// How old a stale read is, for `max_stale` and `X-Consul-LastContact`.
+  span age(instant now) const {
+    auto current_at = last_current();
+    // A leader without a lease may already have a successor.
+    if (is_leader())
+      current_at = lease_covers(now, UINT64_MAX) && is_current(now)
+                       ? now
+                       : complete_at();
+    return now - std::min(current_at, now);
+  }
+
   /// Publishes the result of `raft::freshness`, and the age up to which the
   /// server counts as current.
   void set_complete_at(std::optional<instant> time, span lag_max) {

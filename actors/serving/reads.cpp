@@ -16,8 +16,6 @@
 
 #include <caf/send.hpp>
 
-#include <limits>
-
 namespace praetor::actors {
 namespace {
 
@@ -78,16 +76,8 @@ void answer_here(const open_request& to, const serving_parts& with,
 
 bool exceeds_max_stale(const serving_parts& with,
                        const http::read_options& options) {
-  if (options.max_stale <= span{})
-    return false;
-  auto& raft = with.readers->source().raft;
-  const auto now = with.time->now();
-  if (!raft.is_leader())
-    return now - raft.last_current() > options.max_stale;
-  // A leader without a lease may already have a successor.
-  const bool has_lease =
-      raft.lease_covers(now, std::numeric_limits<modify_index>::max());
-  return !has_lease && now - raft.complete_at() > options.max_stale;
+  return options.max_stale > span{} &&
+         with.readers->source().raft.age(with.time->now()) > options.max_stale;
 }
 
 // Whether `when_known` would neither wait nor record a metric.

@@ -15,11 +15,7 @@ std::uint64_t last_contact_ms(const serving_parts& with,
   auto& source = with.readers->source();
   if (level != http::consistency::stale)
     return 0;
-  const auto now = with.time->now();
-  auto current_at = source.raft.last_current();
-  if (source.raft.is_leader())
-    current_at = source.raft.is_current(now) ? now : source.raft.complete_at();
-  auto since = now - std::min(current_at, now);
+  auto since = source.raft.age(with.time->now());
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }

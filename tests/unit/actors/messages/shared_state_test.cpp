@@ -93,5 +93,21 @@ TEST_CASE("a lease covers reads at the commit index until it expires") {
   CHECK(status.permanent_lease_covers(7));
 }
 
+TEST_CASE("a leader's state has no age if it is current and has a lease") {
+  using std::chrono::seconds;
+  raft_status status;
+  const instant now{seconds(10)};
+  status.set_last_contact(now - seconds(5));
+  status.set_complete_at(now - seconds(3), seconds(1));
+  CHECK(status.age(now) == seconds(5));
+  status.set_leadership(led_by("self", true));
+  status.set_lease(instant::max(), log_index{7});
+  CHECK(status.age(now) == seconds(3));
+  status.set_complete_at(now - seconds(1), seconds(2));
+  CHECK(status.age(now) == span{});
+  status.set_lease(std::nullopt, log_index{7});
+  CHECK(status.age(now) == seconds(1));
+}
+
 } // namespace shared_state_test
 } // namespace praetor::actors
