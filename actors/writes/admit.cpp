@@ -102,6 +102,8 @@ status prepare_acl_record(model::acl_change& change,
     templates_to_identities(*grants, std::string(context.datacenter));
   if (auto ok = storage::prepare_template_write(change, context.state.acl); !ok)
     return ok;
+  if (context.features.allows(model::feature_id::program_templates))
+    mark_template_links(change);
   return storage::check_acl_change(change, context.state.acl);
 }
 

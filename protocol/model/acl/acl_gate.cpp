@@ -86,6 +86,17 @@ status check_program_templates(acl_change& change, feature_set local,
   return {};
 }
 
+void mark_template_links(acl_change& change) {
+  const auto* grants = grants_of(change);
+  if (!grants || std::ranges::none_of(grants->templates, is_custom_template,
+                                      &templated_policy::name))
+    return;
+  if (auto* put = std::get_if<acl_token_put>(&change.what))
+    put->token.hash = resolve_templates_marker;
+  else
+    std::get<acl_role_put>(change.what).role.hash = resolve_templates_marker;
+}
+
 status pass_sign_on_gate(acl_change& change, bool is_open) {
   if (is_open)
     return {};

@@ -27,6 +27,15 @@ error template_gate_closed();
 status check_program_templates(acl_change& change, feature_set local,
                                feature_set remote);
 
+/// The `hash` of a token or role whose links to custom templates are resolved
+/// again when it is applied, because a restore or another write may come first.
+/// Older servers ignore it, and use the IDs in the command.
+inline constexpr const char* resolve_templates_marker = "resolve templates";
+
+/// Sets that marker if the change has such a link. Copies must not have it,
+/// because they may arrive before their templates.
+void mark_template_links(acl_change& change);
+
 /// The gate `single-sign-on`. While it is closed, a replicated token loses its
 /// user instead of being rejected.
 status pass_sign_on_gate(acl_change& change, bool is_open);

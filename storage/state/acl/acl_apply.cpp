@@ -195,6 +195,8 @@ status acl_changer::operator()(const model::acl_role_put& asked) {
                                       : "No such policy with ID: " + one.id);
     add_once(made.grants.policies, found->id);
   }
+  if (auto ok = link_templates(made, on_.role(made.id)); !ok)
+    return ok;
   if (auto ok = take_identities(made.grants, "role", false); !ok)
     return ok;
   set(std::move(made));

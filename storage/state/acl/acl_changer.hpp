@@ -4,7 +4,8 @@
 // include this.
 
 #include "protocol/base/uuid.hpp"
-#include "storage/state/acl/acl_table.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
+#include "storage/state/acl/template_links.hpp"
 
 #include <algorithm>
 
@@ -92,6 +93,16 @@ private:
     index_of(old) = at_;
     changed_ = true;
     on_.drop(old);
+  }
+
+  template <class Record>
+  status link_templates(Record& made,
+                        const std::shared_ptr<const Record>& stored) const {
+    if (made.hash != model::resolve_templates_marker)
+      return {};
+    return resolve_template_links(made.grants,
+                                  stored ? &stored->grants : nullptr, on_,
+                                  link_values::unchecked);
   }
 
   void give_all(model::acl_token& made, wall_ns now);

@@ -195,6 +195,8 @@ status acl_changer::link(const acl_token_put& asked, model::acl_token& made) {
         return on_.linkable_policy({"", name});
       },
       made.grants.policies);
+  if (ok)
+    ok = link_templates(made, on_.token(made.accessor));
   if (!ok)
     return ok;
   made.roles.clear();

@@ -26,6 +26,21 @@ private:
   std::size_t bytes_ = 0;
 };
 
+error unknown_template(const std::string& name);
+
+/// How the values of links are checked against their templates.
+enum class link_values : std::uint8_t {
+  reject_unused, // a client has written them
+  drop_unused,   // a login has produced them
+  unchecked,     // for the log: servers may have different rules for values
+};
+
+/// Sets the IDs of the links from their names. A link that `stored` has already
+/// keeps its template, so that editing a token cannot revive a broken link.
+status resolve_template_links(model::acl_grants& grants,
+                              const model::acl_grants* stored,
+                              const acl_table& table, link_values values);
+
 /// Whether the table has every template of the token and of its roles.
 bool has_all_templates(const acl_table& table, const model::acl_token& token);
 

@@ -20,10 +20,6 @@ status as_bad_request(const char* context, const status& ok) {
   return failure;
 }
 
-error unknown_template(const std::string& name) {
-  return bad_input("unknown templated policy " + model::quoted(name));
-}
-
 // The link that the rule gives to a login whose claims are all valid values.
 result<model::templated_policy>
 sample_link(const acl_table& table, const model::acl_binding_rule& rule) {
@@ -146,49 +142,6 @@ status check_custom_binding(const model::acl_binding_rule& rule,
   return rules ? status() : rules.failure();
 }
 
-// A binding rule can have variables that its template no longer uses. Their
-// values are unchecked claims, which must not be stored.
-void drop_unused_variables(model::templated_policy& link,
-                           const model::acl_policy& record) {
-  auto source = model::custom_template::parse(record.rules);
-  if (!source || !link.variables)
-    return;
-  auto used = source->variables();
-  std::erase_if(link.variables->others, [&](const auto& entry) {
-    return !std::ranges::binary_search(used, entry.first);
-  });
-  if (!std::ranges::binary_search(used, std::string("name")))
-    link.variables->name.clear();
-}
-
-// Clients send links back without their IDs. A link that `stored` has already
-// keeps its template, so that editing a token cannot revive a broken link.
-status resolve_template_links(model::acl_grants& grants,
-                              const model::acl_grants* stored,
-                              const acl_table& table, bool is_login) {
-  std::map<std::pair<std::string, model::variable_map>, std::string> known;
-  if (stored)
-    for (const auto& link : stored->templates)
-      known[{link.name, all_variables(link.variables)}] = link.id;
-  template_renderer renderer(table);
-  for (auto& link : grants.templates) {
-    if (!model::is_custom_template(link.name))
-      continue;
-    auto record = table.custom_template(link.name);
-    if (!record)
-      return unknown_template(link.name);
-    if (is_login)
-      drop_unused_variables(link, *record);
-    link.name = template_name_of(*record);
-    auto previous = known.find({link.name, all_variables(link.variables)});
-    link.id = previous == known.end() ? record->id : previous->second;
-    if (auto rules = renderer.render(link, previous == known.end()); !rules)
-      return named("templated policy " + model::quoted(link.name),
-                   rules.failure());
-  }
-  return {};
-}
-
 } // namespace
 
 status prepare_template_write(model::acl_change& change,
@@ -196,18 +149,19 @@ status prepare_template_write(model::acl_change& change,
   const auto* invalid_links = "Invalid TemplatedPolicies";
   if (auto* put = std::get_if<model::acl_token_put>(&change.what)) {
     auto stored = table.token(put->token.accessor);
+    const bool is_login = put->how == model::acl_token_put::kind::login;
     return as_bad_request(
         invalid_links,
-        resolve_template_links(put->token.grants,
-                               stored ? &stored->grants : nullptr, table,
-                               put->how == model::acl_token_put::kind::login));
+        resolve_template_links(
+            put->token.grants, stored ? &stored->grants : nullptr, table,
+            is_login ? link_values::drop_unused : link_values::reject_unused));
   }
   if (auto* put = std::get_if<model::acl_role_put>(&change.what)) {
     auto stored = table.role(put->role.id);
-    return as_bad_request(invalid_links, resolve_template_links(
-                                             put->role.grants,
-                                             stored ? &stored->grants : nullptr,
-                                             table, false));
+    return as_bad_request(
+        invalid_links, resolve_template_links(
+                           put->role.grants, stored ? &stored->grants : nullptr,
+                           table, link_values::reject_unused));
   }
   if (auto* put = std::get_if<model::acl_binding_rule_put>(&change.what)) {
     auto ok = check_custom_binding(put->rule, table);

@@ -1,8 +1,8 @@
 #pragma once
 
 // Checks the API writes that concern custom templates before they are proposed.
-// Concurrent writes can still leave a broken link, whose token is then denied
-// everything (token_rules.cpp).
+// Editing or deleting a template while it gets a link can still break that
+// link, whose token is then denied everything (token_rules.cpp).
 
 #include "storage/state/acl/acl_table.hpp"
 
