@@ -104,6 +104,7 @@ void node_services::spawn_rpc_server(const node_environment& environment) {
   const auto& first = environment.client_loops.front();
   auto made = std::make_shared<rpc_server_parts>();
   made->with = &per_loop.front()->services;
+  made->carrier = environment.carrier;
   made->seed = random_seed();
   made->body_bytes_max = make_bounds(config).body_bytes_for;
   made->notifier = spawn_change_notifier(

@@ -101,7 +101,10 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"a token's last edit and its deletion at once", 3, 11'841'190},
         rare_run{"a failure that commits after a passing probe", 3, 11'864'291},
         rare_run{"a new watch that waits for a leader", 3, 11'900'555},
-        rare_run{"two servers that join only each other", 5, 11'973'256}}) {
+        rare_run{"two servers that join only each other", 5, 11'973'256},
+        rare_run{"a role's template link across a restore", 5, 11'985'056},
+        rare_run{"an agent whose only server has a hung disk", 5,
+                 11'990'092}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -3,6 +3,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
+#include "actors/transport/carrier.hpp"
 #include "http/records/definitions/later_records.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/strings.hpp"
@@ -44,6 +45,74 @@ http::rendered_ptr admit_agent_call(rpc_server_ptr self,
   return apply_rate_limit(with, kind, usage.client());
 }
 
+// Opens a call that delivers `reply`, with the error of any other status than
+// 200.
+template <class Reply>
+std::optional<open_request>
+begin_typed_call(rpc_server_ptr self, model::author requester,
+                 caf::typed_response_promise<Reply> promise,
+                 const std::shared_ptr<Reply>& reply) {
+  return begin_call(self, std::move(requester),
+                    [=](const remote_reply& response) mutable {
+                      if (response.status != 200)
+                        reply->failure = error_of(response);
+                      promise.deliver(std::move(*reply));
+                    });
+}
+
+// A repetition of a command has the same ticket, which stays with the first.
+void register_ticket(rpc_server_state& server, const open_request& call,
+                     std::uint64_t ticket) {
+  if (server.numbers.emplace(ticket, call.number).second)
+    server.calls.at(call.number).ticket = ticket;
+}
+
+// Null unless this server is a lagging follower, which can neither authorize a
+// command nor read the current catalog. An agent may know no other server.
+rpc_server_actor relay_target(const rpc_server_state& server) {
+  const auto& source = server.with->readers->source();
+  // A leader from before that feature does not know requests with tokens.
+  if (!source.is_lagging_follower() ||
+      !source.gossip.allows(model::feature_id::current_api))
+    return {};
+  const auto address = source.raft.current_leadership()->leader_address;
+  if (address.empty())
+    return {};
+  return caf::actor_cast<rpc_server_actor>(
+      server.carrier->reach(address, rpc_server_name, io::priority::bulk));
+}
+
+// The leader authorizes and counts the request. Only a write has a `ticket`. If
+// its agent withdraws it, its outcome is unknown, and the agent's next fence
+// keeps it from undoing a later write.
+template <class Reply, class... Ts>
+caf::typed_response_promise<Reply>
+relay_to_leader(rpc_server_ptr self, const rpc_server_actor& leader,
+                std::uint64_t ticket, const Ts&... message) {
+  auto promise = self->make_response_promise<Reply>();
+  auto reply = std::make_shared<Reply>();
+  auto call = begin_typed_call(self, {}, promise, reply);
+  if (!call)
+    return promise;
+  if (ticket != 0)
+    register_ticket(self->state, *call, ticket);
+  // Holding the handle keeps the connection open.
+  auto respond = [leader, reply, to = *call](const Reply& response) {
+    *reply = response;
+    to.answer(http::empty_reply(200));
+  };
+  // After `no_leader`, the agent repeats the request and tests other servers.
+  auto on_lost = [ticket, to = *call](caf::error& cause) {
+    if (to.is_awaited())
+      refuse(to, ticket == 0 || never_left(cause)
+                     ? no_leader()
+                     : fail(errc::in_doubt, "the leader did not respond"));
+  };
+  request(self, leader, message...)
+      .then(if_awaited<Reply>(*call, respond), on_lost);
+  return promise;
+}
+
 // Calls `read` once the token's rights are known, and responds with its result.
 template <class Reply>
 caf::typed_response_promise<Reply>
@@ -51,12 +120,7 @@ read_with_token(rpc_server_ptr self, const std::string& node,
                 const std::string& token, const std::function<Reply()>& read) {
   auto promise = self->make_response_promise<Reply>();
   auto reply = std::make_shared<Reply>();
-  auto call = begin_call(self, {.node = node},
-                         [=](const remote_reply& response) mutable {
-                           if (response.status != 200)
-                             reply->failure = error_of(response);
-                           promise.deliver(std::move(*reply));
-                         });
+  auto call = begin_typed_call(self, {.node = node}, promise, reply);
   if (!call)
     return promise;
   auto& with = *self->state.with;
@@ -68,7 +132,7 @@ read_with_token(rpc_server_ptr self, const std::string& node,
     call->answer(denial);
   else
     when_known(*call, with, token, [respond, to = *call, &with] {
-      // A lagging follower cannot catch up, and does not relay these reads.
+      // A lagging follower cannot catch up.
       if (with.readers->source().is_lagging_follower())
         return respond();
       when_fresh(to, with, {.level = http::consistency::stale}, respond);
@@ -213,6 +277,11 @@ caf::typed_response_promise<model::outcome>
 propose_for_agent(rpc_server_ptr self, const proposal& command,
                   const agent_credentials& credentials) {
   auto& with = *self->state.with;
+  if (!is_trusted_agent(with, credentials.token))
+    if (auto leader = relay_target(self->state))
+      return relay_to_leader<model::outcome>(self, leader, ticket_of(command),
+                                             at::propose::value, command,
+                                             credentials);
   auto promise = self->make_response_promise<model::outcome>();
   auto logged = model::decode_logged(*command.data);
   model::author claimed;
@@ -230,9 +299,7 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   auto& opened = self->state.calls.at(call->number);
   opened.on_outcome = conclude;
   opened.awaits_state = true;
-  if (const auto ticket = ticket_of(command);
-      self->state.numbers.emplace(ticket, call->number).second)
-    opened.ticket = ticket;
+  register_ticket(self->state, *call, ticket_of(command));
   if (!logged || !is_agent_command(logged->what)) {
     refuse(*call, permission_denied(
                       "an agent may not send this type of write to a server"));
@@ -267,6 +334,9 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
 caf::typed_response_promise<node_slice>
 read_for_agent(rpc_server_ptr self, const std::string& node,
                const std::string& token) {
+  if (auto leader = relay_target(self->state))
+    return relay_to_leader<node_slice>(self, leader, 0, at::sync::value, node,
+                                       token);
   auto& with = *self->state.with;
   return read_with_token<node_slice>(
       self, node, token, [=, &with]() -> node_slice {

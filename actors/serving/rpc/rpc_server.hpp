@@ -19,6 +19,7 @@ inline constexpr std::size_t contexts_kept_max = 1024;
 struct rpc_server_parts {
   rpc_server_parts() = default;
   const serving_parts* with = nullptr;
+  io::carrier* carrier = nullptr; // to the leader's `rpc_server`
   dns_responder_actor dns;        // without recursors, on the same loop
   change_notifier_actor notifier; // null: polls are not understood
   std::uint64_t seed = 1;

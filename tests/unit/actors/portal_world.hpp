@@ -15,12 +15,28 @@
 
 namespace praetor::actors {
 
+/// Addresses that are reached, and those that are not.
+struct rpc_carrier final : io::carrier {
+  std::map<std::string, caf::actor> rpc_servers;
+  std::set<std::string> reached;
+  caf::actor reach(const std::string& address, caf::atom_value name,
+                   io::priority) override {
+    reached.insert(address);
+    return name == rpc_server_name ? rpc_servers.at(address)
+                                   : rpc_servers.at("gateway");
+  }
+  void offer(caf::atom_value, caf::actor) override {}
+  void start() override {}
+  void stop() override {}
+};
+
 /// A server's portal, with the server behind it.
 struct rpc_server_fixture {
   tests::actor_world world;
   tests::fake_raft raft{world};
   response_cache readers{raft.readers};
   serving_parts serving;
+  rpc_carrier to_leader;
   rpc_server_actor there;
 
   explicit rpc_server_fixture(const std::string& datacenter = "dc1") {
@@ -38,6 +54,7 @@ struct rpc_server_fixture {
         caf::actor_cast<state_listener_actor>(serving.watches));
     auto parts = std::make_shared<rpc_server_parts>();
     parts->with = &serving;
+    parts->carrier = &to_leader;
     auto rules = std::make_shared<dns::settings>();
     rules->datacenter = datacenter;
     raft.readers->gossip.set_datacenters({datacenter});
@@ -58,21 +75,6 @@ struct rpc_server_fixture {
                                                   {},
                                                   std::move(body)});
   }
-};
-
-/// Addresses that are reached, and those that are not.
-struct rpc_carrier final : io::carrier {
-  std::map<std::string, caf::actor> rpc_servers;
-  std::set<std::string> reached;
-  caf::actor reach(const std::string& address, caf::atom_value name,
-                   io::priority) override {
-    reached.insert(address);
-    return name == rpc_server_name ? rpc_servers.at(address)
-                                   : rpc_servers.at("gateway");
-  }
-  void offer(caf::atom_value, caf::actor) override {}
-  void start() override {}
-  void stop() override {}
 };
 
 } // namespace praetor::actors

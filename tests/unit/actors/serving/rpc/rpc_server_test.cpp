@@ -228,6 +228,75 @@ TEST_CASE_FIXTURE(authorizing_follower, "a proposed write is never returned") {
   world.tell(there, at::unwatch::value, ticket_of(command));
 }
 
+struct lagging_follower : authorizing_follower {
+  const proposal command = tests::encoded(tests::register_node("web1"));
+  std::vector<std::string> tokens; // that the leader has received
+  caf::typed_response_promise<model::outcome> outcome;
+  rpc_server_actor leader =
+      world.stand_in<rpc_server_actor>([&](caf::event_based_actor* self) {
+        return caf::message_handler{
+            [&, self](at::propose, const proposal&,
+                      const agent_credentials& given) {
+              tokens.push_back(given.token);
+              return outcome = self->make_response_promise<model::outcome>();
+            },
+            [&](at::sync, const std::string& node, const std::string& token) {
+              tokens.push_back(token);
+              return node_slice{{errc::ok, {}}, {node}};
+            }};
+      });
+
+  lagging_follower() {
+    to_leader.rpc_servers["leader:8300"] = caf::actor_cast<caf::actor>(leader);
+    raft.readers->raft.set_leadership({.leader_known = true,
+                                       .leader = "id",
+                                       .leader_address = "leader:8300"});
+    raft.readers->disk.set_stalled(true);
+  }
+  tests::reply_ptr<model::outcome> propose() {
+    return world.ask<model::outcome>(there, at::propose::value, command,
+                                     agent_credentials{secret, "agent"});
+  }
+  node_slice read_node() {
+    return world
+        .ask<node_slice>(there, at::sync::value, std::string("web1"), secret)
+        ->value.value();
+  }
+  void commit() {
+    world.inside(leader, [&] { outcome.deliver(model::outcome{.index = 7}); });
+  }
+};
+
+TEST_CASE_FIXTURE(lagging_follower,
+                  "a lagging follower relays an agent's sync to the leader") {
+  const auto write = propose();
+  commit();
+  CHECK(write->value.value().index == 7);
+  CHECK(read_node().commands == std::vector<std::string>{"web1"});
+  CHECK(tokens == std::vector<std::string>{secret, secret});
+  CHECK(raft.commands.empty());
+}
+
+TEST_CASE_FIXTURE(lagging_follower,
+                  "a relayed write that is withdrawn has an unknown outcome") {
+  const auto write = propose();
+  world.tell(there, at::unwatch::value, ticket_of(command));
+  CHECK(write->value.value().failure.code == errc::unavailable);
+  commit();
+}
+
+TEST_CASE_FIXTURE(lagging_follower,
+                  "an agent is sent elsewhere if the relay is impossible") {
+  SUBCASE("the leader is gone") {
+    world.kill(leader);
+  }
+  SUBCASE("the leader may be too old") {
+    raft.readers->gossip.set_allowed(model::feature_id::current_api, false);
+  }
+  CHECK(read_node().failure.code == errc::no_leader);
+  CHECK(tokens.empty());
+}
+
 TEST_CASE_FIXTURE(
     rpc_server_fixture,
     "a portal refuses what is no request or for the agent alone") {
