@@ -109,11 +109,15 @@ std::string names_in(std::string_view text) {
 bool ledger::record(instant now, const storage::state& state) {
   const bool is_new_log = state.applied <= commit_times_.size();
   if (is_new_log) {
+    const bool is_first_loss = lost_index == 0;
     lost_index = std::max(
         {lost_index, *key_writes_.rbegin(), *catalog_writes_.rbegin()});
     commit_times_.clear();
-    key_writes_.clear();
-    catalog_writes_.clear();
+    // An agent may first serve a write of the second log during the third.
+    if (is_first_loss) {
+      key_writes_.clear();
+      catalog_writes_.clear();
+    }
   }
   const bool is_restored =
       std::exchange(restored_, state.restored) != state.restored || is_new_log;

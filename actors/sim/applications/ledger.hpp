@@ -62,7 +62,8 @@ public:
   instant last_commit_time() const {
     return commit_times_.empty() ? instant{} : commit_times_.back();
   }
-  /// Whether that entry of the present log wrote what the endpoint reads.
+  /// Whether an entry with that index has written what the endpoint reads. Once
+  /// the first log is lost, its entries do not count.
   bool was_written_at(modify_index index, endpoint kind) const;
 
 private:
