@@ -187,6 +187,11 @@ void with_leader(const open_request& call, rpc_server_ptr self,
       (source.raft.is_current(with.time->now()) &&
        source.raft.current_leadership()->leader_known))
     return then();
+  // This server could not catch up with the next leader. The agent repeats the
+  // command until it can be relayed.
+  if ((source.disk.is_full() || source.disk.is_stalled()) &&
+      !source.raft.current_leadership()->leader_known)
+    return refuse(call, no_leader());
   self->state.calls.at(call.number).awaits_leader = true;
   when_fresh(call, with, {}, [=] {
     self->state.calls.at(call.number).awaits_leader = false;

@@ -285,6 +285,13 @@ TEST_CASE_FIXTURE(lagging_follower,
   commit();
 }
 
+TEST_CASE_FIXTURE(
+    lagging_follower,
+    "a server with a hung disk holds no write for the next leader") {
+  raft.readers->raft.set_leadership({});
+  CHECK(propose()->value.value().failure.code == errc::no_leader);
+}
+
 TEST_CASE_FIXTURE(lagging_follower,
                   "an agent is sent elsewhere if the relay is impossible") {
   SUBCASE("the leader is gone") {
