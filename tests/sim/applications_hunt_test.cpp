@@ -104,7 +104,9 @@ TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {
         rare_run{"two servers that join only each other", 5, 11'973'256},
         rare_run{"a role's template link across a restore", 5, 11'985'056},
         rare_run{"an agent whose only server has a hung disk", 5, 11'990'092},
-        rare_run{"a reused index between two losses", 3, 12'002'661}}) {
+        rare_run{"a reused index between two losses", 3, 12'002'661},
+        rare_run{"a restore before a registration's response", 3,
+                 12'012'318}}) {
     auto options = tests::application_runs();
     options.each.world.nodes = servers;
     options.first_seed = seed;

@@ -226,12 +226,15 @@ instance_key teams::launch(const std::string& service, std::size_t host) {
 
 void teams::announce(const instance_key& key) {
   auto& running = site_.model.processes.at(key);
-  auto on_success = [this, key, &running,
+  auto on_success = [this, key, &running, sent = site_.now(),
                      restores = site_.past.restores](const std::string& token) {
     const auto& listed = site_.past.data.latest().instances;
     running.token = token;
     running.has_restored_tag = restores != site_.past.restores;
-    if (!listed.contains(key))
+    // A restore may have removed it between its commit and the response.
+    const bool is_undone =
+        running.has_restored_tag && was_listed_since(site_.past, key, sent);
+    if (!listed.contains(key) && !is_undone)
       expect_sync(key, site_.now());
   };
   call(key, {"service/register", registration_of(key.second, running),
