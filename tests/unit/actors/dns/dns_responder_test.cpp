@@ -332,6 +332,7 @@ struct follower_fixture : responder_fixture {
 
   explicit follower_fixture(bool has_caught_up = true) {
     raft.put(web_on("n", "10.0.0.1"));
+    raft.readers->raft.set_leadership({.leader_known = true, .leader = "b"});
     raft.readers->raft.set_lease(std::nullopt, {});
     raft.readers->raft.set_last_contact(world.time.now());
     if (has_caught_up)
