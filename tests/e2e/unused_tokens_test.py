@@ -163,6 +163,27 @@ def other_witness(binary, home):
     equal(read_all(client, app, PATHS[:3]), wanted)
 
 
+@test("a reader without permissions does not end an unused token's copies")
+def no_witness(binary, home):
+    acl = {**ACL, "tokens": {"initial_management": ROOT, "agent": ROOT}}
+    server, client = start(binary, home, acl=acl)
+    _, app = token_with(server, "app", ALL_NODES + ONLY_DB)
+    paths = (*PATHS[:3], f"{DB}?cached")
+    wanted = read_all(client, app, paths)
+    restart(client)
+    move_instance(server)
+    until("the agent has a server", lambda: status(client, PATHS[0]) == 200)
+    equal(client.dns("db.service.consul").data("A"), [])
+    saved = (home / "worker/last-answers").read_bytes()
+    until("the agent saves the empty results",
+          lambda: (home / "worker/last-answers").read_bytes() != saved,
+          seconds=60)
+    server.kill()
+    for _ in range(2):
+        equal(read_all(client, app, paths), wanted)
+        restart(client)
+
+
 @test("a DNS token that is set after the restart is a witness")
 def late_dns_token(binary, home):
     acl = {**ACL, "tokens": {"initial_management": ROOT, "agent": ROOT}}

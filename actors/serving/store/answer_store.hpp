@@ -249,8 +249,13 @@ private:
 
   // store_hashed.cpp
   bool can_refresh(const stored_copy& copy) const;
-  std::shared_ptr<const hashed_token>
-  hashed_token_for(const stored_copy& copy) const;
+  void note_stranding(stored_copy& copy);
+  void overtake_stranded(stored_copy& shown);
+  /// A server has sent notices, so it also knows hashed tokens.
+  void note_support();
+  bool would_go_back(const stored_copy& copy) const;
+  std::shared_ptr<const hashed_token> hashed_token_for(const stored_copy& copy,
+                                                       instant now) const;
   bool accept_hashed(const stored_read& read, int status,
                      const reply_facts& facts);
   void note_witness(stored_copy& copy, instant now);
@@ -297,6 +302,7 @@ private:
   instant paced_until_ = instant::min();
   std::size_t agents_ = 1;
   bool must_review_ = false;
+  bool awaits_support_ = false; // an earlier release has stranded copies
   std::function<void()> wake_;
   instant wake_at_ = instant::max();
 

@@ -20,7 +20,7 @@ struct topic_copies {
   modify_index fetched = 0; // see `answer_store::lags`
   /// Counts the events after which a copy that `lacks_witness` may have one.
   std::uint32_t witness_changes = 0;
-  bool has_refusals = false; // there may be such a copy
+  bool has_refusals = false; // there may be such a copy, or a stranded one
 };
 
 /// When a copy is read again. The number makes it unique.
@@ -55,6 +55,8 @@ struct stored_copy {
   bool is_refreshing = false;
   bool has_failed = false;    // its last refresh
   bool lacks_witness = false; // see `hashed_token`
+  bool is_stranded = false;   // see `answer_store::note_stranding`
+  bool is_overtaken = false;  // so it must not count as stranded
   bool is_urgent = false;     // which queue `scheduled` is in
   std::uint8_t recent_reads = 0;
   instant read_at{};
@@ -62,6 +64,7 @@ struct stored_copy {
   std::optional<refresh_slot> scheduled;
   /// The generation of `rights` with which its token was offered as a witness.
   std::uint64_t witnessed = 0;
+  modify_index compared_at = 0; // see `answer_store::overtake_stranded`
 
   /// A view's blocking fetch would report a change; 0: there is none.
   std::uint64_t watch = 0;

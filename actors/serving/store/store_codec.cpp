@@ -20,7 +20,8 @@ constexpr span outage_restart_time = std::chrono::hours(1);
 constexpr bool stored_copy::*flags[] = {
     &stored_copy::tells_consistency, &stored_copy::is_negative,
     &stored_copy::is_sample,         &stored_copy::has_aliases,
-    &stored_copy::is_wanted,         &stored_copy::is_spare};
+    &stored_copy::is_wanted,         &stored_copy::is_spare,
+    &stored_copy::is_stranded};
 
 // A copy whose content comes later in the file.
 struct saved_copy {
@@ -130,8 +131,12 @@ void restore(stored_copy& copy, const saved_copy& saved) {
   copy.read_at = fields.read_at;
   copy.was_current = fields.was_current;
   copy.is_unverified = true;
-  if (copy.topic)
+  // The file does not say which token has seen newer data.
+  copy.is_overtaken = !copy.is_stranded && copy.through < saved.seen;
+  if (copy.topic) {
     copy.topic->seen = std::max(copy.topic->seen, saved.seen);
+    copy.topic->has_refusals |= copy.is_stranded;
+  }
 }
 
 } // namespace

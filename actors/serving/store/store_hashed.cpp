@@ -10,22 +10,63 @@ bool answer_store::can_refresh(const stored_copy& copy) const {
                                 !copy.lacks_witness && notices_.is_supported());
 }
 
+// A copy that no server would refresh cannot catch up with other tokens, which
+// may have seen no more than an empty result. So it answers regardless of them.
+void answer_store::note_stranding(stored_copy& copy) {
+  if (can_refresh(copy) || !copy.topic || copy.kind() == copy_kind::dns ||
+      copy.is_overtaken || std::exchange(copy.is_stranded, true))
+    return;
+  copy.topic->has_refusals = true;
+  awaits_support_ = awaits_support_ || !notices_.is_supported();
+  note_change(copy, unsaved_change::content);
+}
+
+// What a token has seen does count for all tokens with the same permissions.
+void answer_store::overtake_stranded(stored_copy& shown) {
+  if (!shown.topic || !shown.topic->has_refusals || shown.about.is_key_prefix ||
+      std::exchange(shown.compared_at, shown.changed_at) == shown.changed_at)
+    return;
+  const auto& rights = shown.token->rights;
+  for (auto* other : shown.topic->copies)
+    if (other->is_stranded && other->through < shown.changed_at &&
+        (other->token == shown.token ||
+         (rights && other->token->rights == rights))) {
+      other->is_stranded = false;
+      other->is_overtaken = true;
+      note_change(*other, unsaved_change::content);
+    }
+}
+
+void answer_store::note_support() {
+  if (std::exchange(awaits_support_, false))
+    copies_.each([](stored_copy& copy) {
+      copy.is_stranded = copy.is_stranded && copy.lacks_witness;
+    });
+}
+
+bool answer_store::would_go_back(const stored_copy& copy) const {
+  return !copy.is_stranded && is_behind(copy);
+}
+
 std::shared_ptr<const hashed_token>
-answer_store::hashed_token_for(const stored_copy& copy) const {
+answer_store::hashed_token_for(const stored_copy& copy, instant now) const {
   const auto& token = *copy.token;
   hashed_token hashed{.node_id = settings_.node_id,
                       .digest = token.digest,
                       .topic = static_cast<std::uint32_t>(token.topic),
                       .witnesses = {dns_token_}};
   auto& witnesses = hashed.witnesses;
-  for (const auto* other : copy.topic->copies) {
-    if (witnesses.size() == hashed_token::witnesses_max)
-      break;
-    if (const auto& witness = *other->token;
-        witness.secret && witness.rights > token_grant::no_acls &&
-        std::ranges::count(witnesses, *witness.secret) == 0)
-      witnesses.push_back(*witness.secret);
-  }
+  for (const bool has_equal_rights : {true, false})
+    for (const auto* other : copy.topic->copies) {
+      if (witnesses.size() == hashed_token::witnesses_max)
+        break;
+      if (const auto& witness = *other->token;
+          witness.secret && witness.rights > token_grant::no_acls &&
+          (witness.rights == token.rights) == has_equal_rights &&
+          now < witness.valid_until &&
+          std::ranges::count(witnesses, *witness.secret) == 0)
+        witnesses.push_back(*witness.secret);
+    }
   return std::make_shared<const hashed_token>(std::move(hashed));
 }
 
@@ -55,8 +96,10 @@ void answer_store::note_witness(stored_copy& copy, instant now) {
   ++topic.witness_changes;
   if (std::exchange(topic.has_refusals, false))
     for (auto* other : topic.copies)
-      if (std::exchange(other->lacks_witness, false))
+      if (other->lacks_witness || other->is_stranded) {
+        other->lacks_witness = other->is_stranded = false;
         review(*other, now);
+      }
 }
 
 void answer_store::set_dns_token(const std::string& token) {
@@ -65,7 +108,8 @@ void answer_store::set_dns_token(const std::string& token) {
   if (std::exchange(dns_token_, token) == token)
     return;
   copies_.each([&](stored_copy& copy) {
-    copy.lacks_witness = false;
+    if (std::exchange(copy.lacks_witness, false))
+      copy.is_stranded = false;
     if (copy.topic)
       ++copy.topic->witness_changes;
   });

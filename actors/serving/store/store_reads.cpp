@@ -281,7 +281,8 @@ stored_copy* answer_store::best_copy(const token_state& token,
   };
   auto consider = [&](const std::string& key) {
     auto* copy = copies_.find(token, key);
-    if (!copy || !copy->content || (!request.is_internal && is_behind(*copy)) ||
+    if (!copy || !copy->content ||
+        (!request.is_internal && would_go_back(*copy)) ||
         (copy->is_sample && request.kind() == copy_kind::http) ||
         (key != request.key && !copy->records() && !is_packed(*copy->content)))
       return;
@@ -374,8 +375,10 @@ std::optional<view_snapshot> answer_store::fall_back(const stored_read& read,
   const bool is_usable =
       found.content && (request.is_internal || is_current(*copy, now) ||
                         !is_empty_result(*found.content->response()));
-  if (is_usable)
+  if (is_usable) {
     show(copy->about, copy->topic, copy->changed_at, now);
+    overtake_stranded(*copy);
+  }
   copies_.trim();
   return is_usable ? std::optional(found) : std::nullopt;
 }
@@ -394,8 +397,10 @@ dns_copy answer_store::fall_back_dns(const store_request& request,
     found.first_address = samples.front();
     std::ranges::rotate(samples, samples.begin() + 1);
   }
-  if (!copy->is_sample)
+  if (!copy->is_sample) {
     show(copy->about, copy->topic, copy->changed_at, now);
+    overtake_stranded(*copy);
+  }
   copies_.trim();
   return found;
 }

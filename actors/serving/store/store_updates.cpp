@@ -207,6 +207,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   copy.through = fetched.through;
   copy.confirmed_at = confirmation_time(read, source, watches_confirmed_);
   copy.is_outdated = copy.has_failed = copy.was_current = false;
+  copy.is_stranded = copy.is_overtaken = false;
   // The result may be from just before the change of the permissions.
   copy.is_unverified =
       read.generation != fetched.rights.generation || outage_start_.has_value();
@@ -218,6 +219,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
         (!request.is_internal &&
          std::max(request.max_age, accepted_age(request)) >= span{});
     show(copy.about, copy.topic, changed_at, now);
+    overtake_stranded(copy);
   }
   note_witness(copy, now);
   return &copy;

@@ -169,6 +169,7 @@ void answer_store::unschedule(stored_copy& copy) {
 // Call this whenever anything about the copy may have changed.
 void answer_store::review(stored_copy& copy, instant now) {
   const auto& token = *copy.token;
+  note_stranding(copy);
   const bool has_view =
       copy.watch != 0 || now < copy.watched_at + store_timing::watch_pause;
   if (copy.is_wanted && copy.content && copy.topic && !copy.is_outdated &&
@@ -257,6 +258,7 @@ void answer_store::on_report(const notices::poll& sent,
     if (must_review_)
       copies_.each([&](stored_copy& copy) { settle(copy); });
     notices_.on_report(sent, *response);
+    note_support();
     for (auto [id, index] : response->changed)
       if (const auto* topic = copies_.find(id))
         for (auto* copy : topic->copies)
@@ -385,7 +387,7 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
     rpc.headers.push_back({"X-Consul-Token", secret});
   rpc.plan = plan;
   if (!copy.token->secret) {
-    rpc.plan.hashed = hashed_token_for(copy);
+    rpc.plan.hashed = hashed_token_for(copy, now);
     read.witness_changes = copy.topic->witness_changes;
   }
   add_base(read, copy, rpc);

@@ -65,7 +65,7 @@ bool answer_store::allows(const stored_read& read, const view_snapshot& version,
     return true;
   const auto* copy = copies_.find(*read.token, request.key);
   return copy && copy->content && copy->content->equals(*version.content) &&
-         !is_behind(*copy);
+         !would_go_back(*copy);
 }
 
 bool answer_store::set_revoked(bool is_revoked) {

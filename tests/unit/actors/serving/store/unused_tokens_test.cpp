@@ -103,6 +103,117 @@ TEST_CASE_FIXTURE(restarted_host, "a refusal lasts until there is a witness") {
   }
 }
 
+TEST_CASE_FIXTURE(restarted_host,
+                  "a token that is no witness does not end the copy") {
+  needed_witness = "witness";
+  read_and_restart();
+  run(5s);
+  change(web_topic, "second");
+  token = "narrow";
+  grant = {3};
+  put(web, "[]", index);
+  run(2s);
+  SUBCASE("in this run") {}
+  SUBCASE("after a restart in the outage") {
+    save();
+    start();
+    answers->set_dns_token("dns");
+  }
+  CHECK(find_in_outage() == "first");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "newer data of a witness ends the copy") {
+  needed_witness = "witness";
+  read_and_restart();
+  run(5s);
+  SUBCASE("in this run") {}
+  SUBCASE("after another restart") {
+    save();
+    start();
+  }
+  change(web_topic, "second");
+  token = needed_witness;
+  put(web, body, index);
+  CHECK(find_in_outage() == "none");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a newer stranded copy ends an older one") {
+  const std::string passing = std::string(web) + "&passing";
+  needed_witness = "witness";
+  put(web, body);
+  put(passing, body);
+  run(5s);
+  change(web_topic, "second");
+  for (const auto& [read, rpc] : answers->take_work(agents, now += 20s).reads)
+    if (rpc.target.find("passing") != std::string::npos)
+      answers->complete(read, respond(rpc), now);
+  save();
+  start();
+  run(5s);
+  CHECK(find_in_outage() == "first");
+  CHECK(find(passing) == "second");
+  CHECK(find(web) == "none");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a server of 0.5.0 strands the copy") {
+  read_and_restart();
+  run(5s);
+  token = "other";
+  grant = {3};
+  put(web, body);
+  answers->on_report(polls.back(), std::nullopt, false, now);
+  answers->take_work(agents, now);
+  std::string wanted = "first";
+  SUBCASE("while it is in use") {}
+  SUBCASE("unless a token with the same rules sees newer data") {
+    token = "successor";
+    grant = {7};
+    wanted = "none";
+  }
+  SUBCASE("only until it is upgraded") {
+    run(1min);
+    REQUIRE(received.size() == 1);
+    wanted = "none";
+  }
+  put(web, "second", ++index);
+  CHECK(find_in_outage() == wanted);
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a token with the same rules is offered") {
+  needed_witness = "witness";
+  read_and_restart();
+  grant = {3};
+  for (std::size_t i = 0; i < hashed_token::witnesses_max; ++i) {
+    token = "narrow" + std::to_string(i);
+    put(web, body);
+  }
+  grant = {7};
+  token = needed_witness;
+  put(web, body);
+  run(5s);
+  CHECK(std::ranges::count(received.at(0).witnesses, needed_witness) == 1);
+  CHECK(received.at(0).witnesses.size() == hashed_token::witnesses_max);
+}
+
+TEST_CASE_FIXTURE(restarted_host, "so does newer data of its own token") {
+  const std::string passing = std::string(web) + "&passing";
+  needed_witness = "witness";
+  put(web, body);
+  change(web_topic, "second");
+  put(passing, body, index);
+  save();
+  start();
+  run(5s);
+  REQUIRE(received.size() == 2);
+  SUBCASE("at once") {}
+  SUBCASE("after a restore") {
+    answers->forget_indexes(index);
+    run(5s);
+  }
+  CHECK(find_in_outage() == "none");
+  CHECK(find(passing) == "second");
+}
+
 TEST_CASE_FIXTURE(restarted_host, "each witness is tried once") {
   needed_witness = "witness";
   token = needed_witness;
