@@ -271,7 +271,7 @@ e2e_extended = e2e_sanitized + [
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'host_setup_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
-  'nat_test', 'nsswitch_test',
+  'hung_follower_test', 'nat_test', 'nsswitch_test',
   # Third-party programs, or an earlier release.
   'check_expectations_test', 'check_tags_test',
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',

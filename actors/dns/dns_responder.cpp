@@ -9,6 +9,7 @@
 #include "actors/dns/dns_store.hpp"
 #include "actors/dns/dns_views.hpp"
 #include "actors/metrics/metrics.hpp"
+#include "actors/raft/read_modes.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/prepared_queries.hpp"
 #include "dns/recursion.hpp"
@@ -361,11 +362,15 @@ void catch_up(dns_responder_ptr self, const dns_question& question) {
   if (!lease)
     return send_failure(self->state, question);
   self->state.has_forwarded = self->state.help.servers != nullptr;
-  request(self, self->state.help.cluster, at::read::value, read_mode::lease)
+  const auto mode = self->state.help.servers ? read_mode::lease
+                                             : unless_lagging(read_mode::lease);
+  request(self, self->state.help.cluster, at::read::value, mode)
       .then(
           [self, question, lease](const read_index_reply& given) {
             if (given.failure.code == errc::ok)
               reply_to(self, question, true);
+            else if (given.failure == follower_lags())
+              reply_to(self, question, false);
             else
               relay_server_response(self->state, question, {});
           },

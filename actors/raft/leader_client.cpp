@@ -5,8 +5,8 @@
 #include "actors/raft/leader_client.hpp"
 
 #include "actors/raft/leader_requests.hpp"
-#include "actors/raft/outage_reads.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/raft/read_modes.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
@@ -275,16 +275,17 @@ void send_reads(leader_client_ptr self, read_mode proof) {
 }
 
 caf::typed_response_promise<read_index_reply>
-read(leader_client_ptr self, read_mode proof, bool is_probe = false) {
+read(leader_client_ptr self, read_mode mode, bool is_probe = false) {
   auto& state = self->state;
   auto promise = self->make_response_promise<read_index_reply>();
   leader_client_state::reader added{wait_end(state), promise, is_probe};
-  if (proof == lease_unless_outage) {
+  added.ends_in_lag = has_bit(mode, ends_in_lag_bit);
+  const auto proof = basic_mode(mode);
+  if (has_bit(mode, ends_in_outage_bit)) {
     if (is_in_outage(state)) {
       promise.deliver(read_index_reply{no_leader(), {}});
       return promise;
     }
-    proof = read_mode::lease;
     added.ends_in_outage = state.awaits_outage = true;
     if (!state.leader_is_known)
       tick_soon(self);
@@ -355,11 +356,22 @@ void await_outage(leader_client_ptr self) {
       waiting.until = state.time->now();
 }
 
+void end_reads_in_lag(leader_client_state& state) {
+  if (!state.readers->is_lagging_follower())
+    return;
+  for (auto& [index, waiting] : state.behind)
+    if (waiting.ends_in_lag)
+      waiting.promise.deliver(read_index_reply{follower_lags(), {}});
+  std::erase_if(state.behind,
+                [](const auto& entry) { return entry.second.ends_in_lag; });
+}
+
 void tick(leader_client_ptr self) {
   auto& state = self->state;
   state.tick_is_due = false;
   auto newest = state.readers->state.newest();
   catch_up(self, newest->applied);
+  end_reads_in_lag(state);
   auto now = state.time->now();
   auto grace = state.readers->raft.is_backlogged() ? backlog_wait : span{};
   // Fails reads whose index our state did not reach in time.

@@ -87,6 +87,7 @@ struct leader_client_state : leader_client_parts {
     /// False if the index is only the one that the leader has applied.
     bool has_read_index = true;
     bool ends_in_outage = false; // see `lease_unless_outage`
+    bool ends_in_lag = false;    // see `unless_lagging`
   };
   struct read_queue {
     std::vector<reader> next; // sent with the next question

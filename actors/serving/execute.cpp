@@ -35,6 +35,24 @@ void execute(const open_request& to, const serving_parts& with,
   std::visit(executor{to, with, body}, what);
 }
 
+bool reads_state(const http::action& action) {
+  if (const auto* local = std::get_if<http::agent_action>(&action))
+    return std::holds_alternative<http::agent::authorize>(local->request);
+  if (const auto* acl = std::get_if<http::acl_action>(&action))
+    return std::holds_alternative<http::acl::own_rules>(acl->request);
+  return std::holds_alternative<http::read_action>(action) ||
+         std::holds_alternative<http::query_action>(action) ||
+         std::holds_alternative<http::transaction_read>(action);
+}
+
+bool is_restartable(const http::action& action) {
+  const auto* local = std::get_if<http::agent_action>(&action);
+  return reads_state(action) ||
+         std::holds_alternative<http::write_action>(action) ||
+         (local &&
+          std::holds_alternative<http::agent::renew_session>(local->request));
+}
+
 bool defers_to_leader(http::runs_on node, const shared_state& source) {
   return source.is_lagging_follower() ||
          (node == http::runs_on::leader &&

@@ -40,6 +40,12 @@ void execute(const open_request& to, const serving_parts& with,
 void execute(const open_request& to, const serving_parts& with,
              http::action&& what, std::string& body);
 
+/// Whether the action's response comes from the replicated state.
+bool reads_state(const http::action& action);
+
+/// Whether another server can begin the action again, until `begin_write`.
+bool is_restartable(const http::action& action);
+
 /// Whether this server lags, or is a follower and the request needs the leader.
 bool defers_to_leader(http::runs_on node, const shared_state& source);
 

@@ -28,6 +28,11 @@ on_failure answer_failure(const open_request& to);
 
 void refuse(const open_request& to, const error& why);
 
+/// Calls `done` once this server's state has the leader's read index, or with a
+/// failure. If the server begins to lag, the request may be redirected instead.
+void await_read_index(const open_request& call, const serving_parts& with,
+                      read_mode mode, on_reply<read_index_reply> done);
+
 /// Calls `act` when the state that is published here is as new as the options
 /// ask for: at once, or after leave of the leader.
 void when_fresh(const open_request& to, const serving_parts& with,

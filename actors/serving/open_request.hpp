@@ -29,6 +29,10 @@ public:
   }
   /// The write may take effect from now on, so it must not be repeated.
   virtual void begin_write(std::uint64_t) {}
+  /// Whether the request has had no effect, and `redirect` can handle it.
+  virtual bool can_redirect(std::uint64_t) const { return false; }
+  /// Takes the request from this lagging follower, for the leader to execute.
+  virtual void redirect(std::uint64_t) {}
   /// Has `blocking_queries` answer when that changes, or its time is over.
   virtual void wait(std::uint64_t number,
                     std::shared_ptr<const http::read_action> asked) = 0;
@@ -67,6 +71,8 @@ struct open_request {
     return from->take_outcome(number, outcome);
   }
   void begin_write() const { from->begin_write(number); }
+  bool can_redirect() const { return from->can_redirect(number); }
+  void redirect() const { from->redirect(number); }
   void wait(std::shared_ptr<const http::read_action> asked) const {
     from->wait(number, std::move(asked));
   }

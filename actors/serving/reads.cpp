@@ -2,7 +2,7 @@
 // state as an archive.
 
 #include "actors/base/wall_clock.hpp"
-#include "actors/raft/outage_reads.hpp"
+#include "actors/raft/read_modes.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/backup_requests.hpp"
 #include "actors/serving/cache/query_key.hpp"
@@ -94,10 +94,8 @@ void when_fresh_or_in_outage(const open_request& call,
                              std::function<void()> serve) {
   if (!options.is_stale_in_outage || is_fresh(with, options))
     return when_fresh(call, with, options, std::move(serve));
-  leave(call, with, tracing::part::leader);
   auto done = [call, &with, &options,
                serve = std::move(serve)](const read_index_reply& reply) {
-    come_back(call, with);
     if (reply.failure.code == errc::no_leader &&
         with.readers->source().can_serve_stale_reads())
       options.level = http::consistency::stale;
@@ -105,9 +103,7 @@ void when_fresh_or_in_outage(const open_request& call,
       return refuse(call, reply.failure);
     serve();
   };
-  request(call.actor(), with.cluster, at::read::value, lease_unless_outage)
-      .then(if_awaited<read_index_reply>(call, std::move(done)),
-            answer_failure(call));
+  await_read_index(call, with, lease_unless_outage, std::move(done));
 }
 
 template <class Action>

@@ -2,6 +2,7 @@
 // and that the state here is as new as it must be.
 
 #include "actors/acl/ask_rights.hpp"
+#include "actors/raft/read_modes.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/writes/submit.hpp"
@@ -80,6 +81,23 @@ void refuse(const open_request& to, const error& why) {
   to.answer(http::error_reply(http::status_of(why.code), why.text));
 }
 
+void await_read_index(const open_request& call, const serving_parts& with,
+                      read_mode mode, on_reply<read_index_reply> done) {
+  leave(call, with, tracing::part::leader);
+  auto resume = [call, &with,
+                 done = std::move(done)](const read_index_reply& reply) {
+    come_back(call, with);
+    if (reply.failure.code != errc::ok && reply.failure == follower_lags() &&
+        call.can_redirect())
+      return call.redirect();
+    done(reply);
+  };
+  request(call.actor(), with.cluster, at::read::value,
+          call.can_redirect() ? unless_lagging(mode) : mode)
+      .then(if_awaited<read_index_reply>(call, std::move(resume)),
+            answer_failure(call));
+}
+
 void when_fresh(const open_request& to, const serving_parts& with,
                 const http::read_options& options, std::function<void()> act) {
   if (is_fresh(with, options))
@@ -87,11 +105,9 @@ void when_fresh(const open_request& to, const serving_parts& with,
   auto mode = options.level == http::consistency::consistent ? read_mode::quorum
                                                              : read_mode::lease;
   bool is_stale = options.level == http::consistency::stale;
-  leave(to, with, tracing::part::leader);
   auto granted = [=, &with, began = with.metrics().now(),
                   is_cached = options.cached, limits = options.limits,
                   act = std::move(act)](const read_index_reply& given) {
-    come_back(to, with);
     if (mode == read_mode::quorum)
       with.metrics().time_since("rpc.consistentRead", began);
     // The leader may have been lost while it was asked.
@@ -104,9 +120,7 @@ void when_fresh(const open_request& to, const serving_parts& with,
     else
       refuse(to, given.failure);
   };
-  request(to.actor(), with.cluster, at::read::value, mode)
-      .then(if_awaited<read_index_reply>(to, std::move(granted)),
-            answer_failure(to));
+  await_read_index(to, with, mode, std::move(granted));
 }
 
 void when_known(const open_request& to, const serving_parts& with,

@@ -43,10 +43,18 @@ void mark(model::command& command, const storage::acl_table& acl) {
 // Shows a record that was written just now.
 void show_written(const open_request& to, const serving_parts& with,
                   const http::read_action& asked) {
-  when_fresh(to, with, asked.options, [=, &with] {
+  auto show = [=, &with](const read_index_reply& reply) {
+    // After `no_leader`, a client would repeat the write.
+    if (reply.failure.code != errc::ok)
+      return refuse(to, fail(errc::in_doubt,
+                             "the write was applied, but this server is "
+                             "behind and cannot return its result"));
     auto newest = with.readers->newest();
     to.answer(with.readers->answer(asked, *newest));
-  });
+  };
+  if (is_fresh(with, asked.options))
+    return show({{errc::ok, {}}, {}});
+  await_read_index(to, with, read_mode::lease, std::move(show));
 }
 
 constexpr const char* unmatched_prefix_warning =

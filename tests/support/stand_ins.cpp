@@ -1,5 +1,6 @@
 #include "tests/support/stand_ins.hpp"
 
+#include "actors/raft/read_modes.hpp"
 #include "protocol/model/stamp.hpp"
 #include "tests/support/proposals.hpp"
 
@@ -97,7 +98,7 @@ cluster_client_actor record_sessions(actor_world& world, session_log& into,
           return pass_on(given);
         },
         [&into](at::read, read_mode proof) {
-          into.reads.push_back(proof);
+          into.reads.push_back(basic_mode(proof));
           return read_index_reply{into.read_failure, {}};
         },
         [](at::sync, const std::string&) {

@@ -6,7 +6,6 @@
 #include "actors/serving/http/http_session.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/http/audited.hpp"
@@ -17,7 +16,6 @@
 #include "actors/serving/http/snapshot_stream.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
-#include "actors/serving/rpc/server_client.hpp"
 #include "actors/serving/secondary/acl_home.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "http/options.hpp"
@@ -35,21 +33,6 @@ void flush(http_session_ptr self) {
   auto& state = self->state;
   if (state.connection->has_output())
     state.stream->write(state.connection->take_output());
-}
-
-std::string client_address(const http_session_state& state) {
-  return state.stream ? state.stream->peer_address() : std::string();
-}
-
-// The ACL token of the active request. It is not needed if ACLs are disabled.
-std::string active_token(http_session_state& state) {
-  return state.services->access
-             ? token_for(*state.services, *state.active().request)
-             : std::string();
-}
-
-open_request active_handle(http_session_ptr self) {
-  return {self->state.request_responder.get(), self->state.request_id};
 }
 
 // -- responses ----------------------------------------------------------------
@@ -89,32 +72,6 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
     state.connection->respond(http::finish(
         *completed, *state.services->node_context, response, source, matched));
   state.times.end(*state.services, response->status);
-}
-
-// Responds to the active request. A large body is compressed off the loop.
-void send_response(http_session_ptr self, const http::rendered_ptr& response,
-                   const http::read_source* source = nullptr,
-                   bool matched = true) {
-  auto& active = self->state.active();
-  if (active.snapshot && finish_snapshot_step(self, *response))
-    return;
-  if (!matched || !takes_long_to_compress(*active.request, *response) ||
-      is_stream_part(*response))
-    return complete_request(self, response, source, matched);
-  drop_accepted_codings(*active.request);
-  if (is_local_watch(*active.request, client_address(self->state)))
-    return complete_request(self, response, source, matched);
-  if (auto cached = find_compressed(*response))
-    return complete_request(self, cached, source, matched);
-  active.stage = request_stage::responding{};
-  auto saved = source ? std::optional(*source) : std::nullopt;
-  auto call = active_handle(self);
-  auto send = [=](const http::rendered_ptr& packed) {
-    complete_request(self, packed, saved ? &*saved : nullptr, true);
-  };
-  compress(call, *self->state.services->readers,
-           call.client(active_token(self->state)), response,
-           if_awaited<http::rendered_ptr>(call, send));
 }
 
 // The interface through which request handlers reach the active request.
@@ -157,12 +114,27 @@ public:
     self_->send(state.services->watches, at::watch::value,
                 watch_request{self_, id, std::move(query), state.client});
   }
+  void begin_write(std::uint64_t id) override {
+    if (auto* stage = executing_stage(id))
+      stage->can_redirect = false;
+  }
+  bool can_redirect(std::uint64_t id) const override {
+    const auto* stage = executing_stage(id);
+    return stage != nullptr && stage->can_redirect;
+  }
+  void redirect(std::uint64_t) override { redirect_to_leader(self_); }
   void go_on() override { pump(self_); }
   tracing::request_notes* notes(std::uint64_t) override {
     return self_->state.times.notes();
   }
 
 private:
+  request_stage::executing* executing_stage(std::uint64_t id) const {
+    auto& state = self_->state;
+    return state.is_active(id)
+               ? std::get_if<request_stage::executing>(&state.active().stage)
+               : nullptr;
+  }
   bool involves_remote_leader() const {
     auto& state = self_->state;
     auto* executing = stage_if<request_stage::executing>(state.activity);
@@ -173,88 +145,6 @@ private:
 
   http_session_ptr self_;
 };
-
-// -- forwarding ---------------------------------------------------------------
-
-using forward_relay = request_stage::forwarded::relay;
-
-// Marks the active request as forwarded and returns its RPC form.
-remote_request begin_forwarding(http_session_ptr self, forward_relay via) {
-  auto& state = self->state;
-  auto& active = state.active();
-  auto rpc = to_remote(*state.services, *active.request);
-  active.stage = request_stage::forwarded{rpc.ticket, via};
-  if (auto address = client_address(state); !address.empty())
-    rpc.headers.push_back({client_header, std::move(address)});
-  leave_for_node(active_handle(self), *state.services, rpc.headers);
-  return rpc;
-}
-
-// Sends `arguments` to `relay` as a `call` message.
-template <class Handle, class... Ts>
-void call_relay(http_session_ptr self, const Handle& relay,
-                on_reply<remote_reply> handle_reply, Ts&&... arguments) {
-  auto handle = active_handle(self);
-  auto on_return = [self, handle, handle_reply = std::move(handle_reply)](
-                       const remote_reply& reply) {
-    come_back(handle, *self->state.services);
-    handle_reply(reply);
-  };
-  request(self, relay, at::call::value, std::forward<Ts>(arguments)...)
-      .then(if_awaited<remote_reply>(handle, std::move(on_return)),
-            answer_failure(handle));
-}
-
-void send_remote_reply(http_session_ptr self, const remote_reply& reply) {
-  auto response = from_remote(reply, *self->state.active().request);
-  auto client = [self] {
-    return active_handle(self).client(active_token(self->state));
-  };
-  send_response(self, self->state.services->readers->count(response, client),
-                reply.is_read ? &reply.source : nullptr);
-}
-
-// Forwards the active request to a server of the local datacenter.
-// `routed` is null if it is for another one.
-void forward_to_server(http_session_ptr self, const http::routed* routed) {
-  const bool is_for_other_dc = routed == nullptr;
-  auto& services = *self->state.services;
-  auto rpc = begin_forwarding(self, forward_relay::cluster_client);
-  rpc.shows_wan_addresses =
-      is_for_other_dc && services.node_context->translate_wan_addresses;
-  if (serve_through_store(self->state, active_handle(self), rpc, routed))
-    return;
-  services.measured->count("client.rpc", services.time->now());
-  auto handle_reply = [=, &services](const remote_reply& reply) {
-    if (!is_for_other_dc)
-      note_server_response(services, reply);
-    count_failed_rpc(services, reply);
-    send_remote_reply(self, reply);
-  };
-  call_relay(self, services.cluster, handle_reply, std::move(rpc));
-}
-
-// A client agent reaches other datacenters through a local server.
-void forward_to_datacenter(http_session_ptr self,
-                           const http::forward_action& action) {
-  auto& services = *self->state.services;
-  if (services.has_no_state)
-    return forward_to_server(self, nullptr);
-  if (!services.datacenters)
-    return send_response(self, action.refused);
-  services.count_request("rpc.cross-dc");
-  auto rpc = begin_forwarding(self, forward_relay::datacenter_router);
-  rpc.shows_wan_addresses = services.node_context->translate_wan_addresses;
-  auto handle_reply = [self,
-                       no_route = action.refused](const remote_reply& reply) {
-    if (reply.failure.code == errc::not_found)
-      send_response(self, no_route);
-    else
-      send_remote_reply(self, reply);
-  };
-  call_relay(self, services.datacenters, handle_reply, action.datacenter,
-             std::move(rpc));
-}
 
 // -- requests -----------------------------------------------------------------
 
@@ -299,7 +189,10 @@ void execute_route(http_session_ptr self, http::routed&& routed,
   }
   if (routed.placement.needs_server())
     services.count_request(request_counter::own_rpc);
-  active.stage = request_stage::executing{routed.placement.consults_leader};
+  active.stage = request_stage::executing{
+      .needs_leader = routed.placement.consults_leader,
+      .can_redirect =
+          routed.placement.needs_server() && is_restartable(action)};
   if (has_two_acl_homes(services, *active.request))
     return execute_at_acl_home(active_handle(self), services, std::move(action),
                                std::bind_front(forward_to_datacenter, self));
@@ -454,6 +347,44 @@ void on_watch_answer(http_session_ptr self, const watch_answer& update) {
 }
 
 } // namespace
+
+std::string client_address(const http_session_state& state) {
+  return state.stream ? state.stream->peer_address() : std::string();
+}
+
+std::string active_token(http_session_state& state) {
+  return state.services->access
+             ? token_for(*state.services, *state.active().request)
+             : std::string();
+}
+
+open_request active_handle(http_session_ptr self) {
+  return {self->state.request_responder.get(), self->state.request_id};
+}
+
+void send_response(http_session_ptr self, const http::rendered_ptr& response,
+                   const http::read_source* source, bool matched) {
+  auto& active = self->state.active();
+  if (active.snapshot && finish_snapshot_step(self, *response))
+    return;
+  if (!matched || !takes_long_to_compress(*active.request, *response) ||
+      is_stream_part(*response))
+    return complete_request(self, response, source, matched);
+  drop_accepted_codings(*active.request);
+  if (is_local_watch(*active.request, client_address(self->state)))
+    return complete_request(self, response, source, matched);
+  if (auto cached = find_compressed(*response))
+    return complete_request(self, cached, source, matched);
+  active.stage = request_stage::responding{};
+  auto saved = source ? std::optional(*source) : std::nullopt;
+  auto call = active_handle(self);
+  auto send = [=](const http::rendered_ptr& packed) {
+    complete_request(self, packed, saved ? &*saved : nullptr, true);
+  };
+  compress(call, *self->state.services->readers,
+           call.client(active_token(self->state)), response,
+           if_awaited<http::rendered_ptr>(call, send));
+}
 
 http_session_state::~http_session_state() {
   if (stream)

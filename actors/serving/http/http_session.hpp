@@ -126,6 +126,25 @@ using http_session_ptr = io::pinned_ptr<http_session_actor, http_session_state>;
 http_session_actor::behavior_type http_session(http_session_ptr self,
                                                const http_services* services);
 
+std::string client_address(const http_session_state& state);
+/// The ACL token of the active request. It is not needed if ACLs are disabled.
+std::string active_token(http_session_state& state);
+open_request active_handle(http_session_ptr self);
+/// Responds to the active request. A large body is compressed off the loop.
+void send_response(http_session_ptr self, const http::rendered_ptr& response,
+                   const http::read_source* source = nullptr,
+                   bool matched = true);
+
+// -- session_forwarding.cpp ---------------------------------------------------
+
+/// Forwards the active request to a server of the local datacenter.
+/// `routed` is null if it is for another one.
+void forward_to_server(http_session_ptr self, const http::routed* routed);
+void forward_to_datacenter(http_session_ptr self,
+                           const http::forward_action& action);
+/// Forwards a request that this server has already begun to execute.
+void redirect_to_leader(http_session_ptr self);
+
 // -- body_gate.cpp ------------------------------------------------------------
 // Authorizes a large request body from its headers, before an HTTP session
 // buffers any of it.

@@ -95,6 +95,7 @@ struct executing {
   /// The request is a write or a non-stale read. On a follower, its errors are
   /// formatted as RPC errors, as in Consul.
   bool needs_leader = false;
+  bool can_redirect = false; // see `responder`
 };
 
 /// A blocking query is registered with `blocking_queries`.

@@ -67,19 +67,32 @@ void register_ticket(rpc_server_state& server, const open_request& call,
     server.calls.at(call.number).ticket = ticket;
 }
 
+// A leader from before that feature does not know requests with tokens.
+bool can_relay(const shared_state& source) {
+  return source.gossip.allows(model::feature_id::current_api);
+}
+
 // Null unless this server is a lagging follower, which can neither authorize a
 // command nor read the current catalog. An agent may know no other server.
 rpc_server_actor relay_target(const rpc_server_state& server) {
   const auto& source = server.with->readers->source();
-  // A leader from before that feature does not know requests with tokens.
-  if (!source.is_lagging_follower() ||
-      !source.gossip.allows(model::feature_id::current_api))
+  if (!source.is_lagging_follower() || !can_relay(source))
     return {};
   const auto address = source.raft.current_leadership()->leader_address;
   if (address.empty())
     return {};
   return caf::actor_cast<rpc_server_actor>(
       server.carrier->reach(address, rpc_server_name, io::priority::bulk));
+}
+
+// After `no_leader`, the agent repeats the request and tests other servers.
+on_failure on_relay_failure(const open_request& call, bool is_write) {
+  return [=](caf::error& cause) {
+    if (call.is_awaited())
+      refuse(call, !is_write || never_left(cause)
+                       ? no_leader()
+                       : fail(errc::in_doubt, "the leader did not respond"));
+  };
 }
 
 // The leader authorizes and counts the request. Only a write has a `ticket`. If
@@ -101,16 +114,28 @@ relay_to_leader(rpc_server_ptr self, const rpc_server_actor& leader,
     *reply = response;
     to.answer(http::empty_reply(200));
   };
-  // After `no_leader`, the agent repeats the request and tests other servers.
-  auto on_lost = [ticket, to = *call](caf::error& cause) {
-    if (to.is_awaited())
-      refuse(to, ticket == 0 || never_left(cause)
-                     ? no_leader()
-                     : fail(errc::in_doubt, "the leader did not respond"));
-  };
   request(self, leader, message...)
-      .then(if_awaited<Reply>(*call, respond), on_lost);
+      .then(if_awaited<Reply>(*call, respond),
+            on_relay_failure(*call, ticket != 0));
   return promise;
+}
+
+// Returning the write instead would make an agent of 0.5.0 pause its syncs.
+void relay_waiting_write(rpc_server_ptr self, const open_request& call,
+                         const proposal& command,
+                         const agent_credentials& credentials) {
+  const auto leader = relay_target(self->state);
+  if (!leader)
+    return refuse(call, no_leader());
+  self->state.calls.at(call.number).awaits_leader = false;
+  call.begin_write();
+  // Holding the handle keeps the connection open.
+  auto conclude = [leader, call](const model::outcome& outcome) {
+    call.take_outcome(outcome);
+  };
+  request(self, leader, at::propose::value, command, credentials)
+      .then(if_awaited<model::outcome>(call, conclude),
+            on_relay_failure(call, true));
 }
 
 // Calls `read` once the token's rights are known, and responds with its result.
@@ -304,6 +329,10 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   auto& opened = self->state.calls.at(call->number);
   opened.on_outcome = conclude;
   opened.awaits_state = true;
+  if (can_relay(with.readers->source()))
+    opened.redirect = [self, to = *call, command, credentials] {
+      relay_waiting_write(self, to, command, credentials);
+    };
   register_ticket(self->state, *call, ticket_of(command));
   if (!logged || !is_agent_command(logged->what)) {
     refuse(*call, permission_denied(

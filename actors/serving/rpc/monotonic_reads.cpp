@@ -1,5 +1,6 @@
 #include "actors/serving/rpc/monotonic_reads.hpp"
 
+#include "actors/raft/read_modes.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/packet_promise.hpp"
@@ -19,7 +20,7 @@ void catch_up_with_leader(rpc_server_ptr self,
   if (!source.raft.current_leadership()->leader_known ||
       source.is_lagging_follower())
     return done(false);
-  request(self, with.cluster, at::read::value, read_mode::lease)
+  request(self, with.cluster, at::read::value, unless_lagging(read_mode::lease))
       .then(
           [done](const read_index_reply& reply) {
             done(reply.failure.code == errc::ok);
@@ -32,16 +33,6 @@ bool is_current_server(const serving_parts& with) {
 }
 
 } // namespace
-
-bool reads_state(const http::action& action) {
-  if (const auto* local = std::get_if<http::agent_action>(&action))
-    return std::holds_alternative<http::agent::authorize>(local->request);
-  if (const auto* acl = std::get_if<http::acl_action>(&action))
-    return std::holds_alternative<http::acl::own_rules>(acl->request);
-  return std::holds_alternative<http::read_action>(action) ||
-         std::holds_alternative<http::query_action>(action) ||
-         std::holds_alternative<http::transaction_read>(action);
-}
 
 modify_index served_index(const shared_state& source) {
   // This one is read first, because it is cleared once the state has reached

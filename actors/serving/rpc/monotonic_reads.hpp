@@ -8,9 +8,6 @@
 
 namespace praetor::actors {
 
-/// Whether the action's response comes from the replicated state.
-bool reads_state(const http::action& action);
-
 /// The highest log index that a response of this server can reflect so far.
 modify_index served_index(const shared_state& source);
 

@@ -120,8 +120,15 @@ public:
       return;
     auto& call = self_->state.calls.at(number);
     call.awaits_state = false;
+    call.redirect = nullptr;
     if (call.on_outcome) // a repetition of the command has the same ticket
       self_->state.numbers.erase(std::exchange(call.ticket, 0));
+  }
+  bool can_redirect(std::uint64_t number) const override {
+    return is_awaited(number) && self_->state.calls.at(number).redirect;
+  }
+  void redirect(std::uint64_t number) override {
+    std::exchange(self_->state.calls.at(number).redirect, nullptr)();
   }
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
@@ -208,8 +215,7 @@ void execute_with_leader(rpc_server_ptr self, const open_request& to,
     self->state.calls.at(to.number).awaits_leader = false;
     execute(to, *self->state.with, std::move(*held));
   };
-  request(self, self->state.with->cluster, at::read::value, read_mode::lease)
-      .then(if_awaited<read_index_reply>(to, resume), answer_failure(to));
+  await_read_index(to, *self->state.with, read_mode::lease, resume);
 }
 
 // The cache of `?cached` is that of the agent which the client has asked.
@@ -233,15 +239,21 @@ void execute_here(rpc_server_ptr self, const open_request& to,
   auto& with = *self->state.with;
   auto& source = with.readers->source();
   auto* write = std::get_if<http::write_action>(&action);
-  self->state.calls.at(to.number).awaits_state = write != nullptr;
+  auto& call = self->state.calls.at(to.number);
+  call.awaits_state = write != nullptr;
+  auto send_elsewhere = [self, number = to.number] {
+    self->state.calls.at(number).reports_state_index = false;
+    pass_on(self, number, sent_elsewhere());
+  };
+  // Only senders that state an index repeat the request. If they do so at this
+  // server, it is forwarded to the leader.
+  if (min_index && is_restartable(action))
+    call.redirect = send_elsewhere;
   if (write && !source.raft.is_leader() &&
       !source.raft.current_leadership()->leader_known)
     execute_with_leader(self, to, std::move(*write));
   else if (min_index && reads_state(action))
-    execute_monotonic(self, to, std::move(action), *min_index,
-                      [self, number = to.number] {
-                        pass_on(self, number, sent_elsewhere());
-                      });
+    execute_monotonic(self, to, std::move(action), *min_index, send_elsewhere);
   else
     execute(to, with, std::move(action), request.body);
 }

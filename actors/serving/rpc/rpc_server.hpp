@@ -54,9 +54,10 @@ struct rpc_server_state : rpc_server_parts {
 
     std::optional<std::string> throttled_view_token;
     bool is_write = false;
-    bool awaits_leader = false; // a write that has not been proposed yet
-    bool awaits_state = false;  // likewise, while it is being authorized
-    model::author by;           // whose request it is
+    bool awaits_leader = false;     // a write that has not been proposed yet
+    bool awaits_state = false;      // likewise, while it is being authorized
+    std::function<void()> redirect; // see `responder`
+    model::author by;               // whose request it is
     std::string client_name;
     std::string acl_datacenter; // see `responder`
     request_notes_ptr notes = {};

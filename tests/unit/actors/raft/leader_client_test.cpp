@@ -1,5 +1,6 @@
 #include "actors/raft/leader_client.hpp"
 
+#include "actors/raft/read_modes.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "tests/support/stand_ins.hpp"
 
@@ -214,6 +215,33 @@ TEST_CASE_FIXTURE(gateway_fixture, "a probe needs a quorum and a working disk, "
   CHECK(theirs.reads == std::vector{read_mode::quorum});
   readers->disk.set_stalled(true);
   CHECK(probe()->value->failure.code == errc::unavailable);
+}
+
+TEST_CASE_FIXTURE(gateway_fixture,
+                  "a hung disk ends only the reads that can go to the leader") {
+  theirs.grant.index = {7};
+  lead("b");
+  const auto movable = read(unless_lagging(read_mode::quorum));
+  const auto patient = read();
+  world.pass(2 * leader_retry);
+  CHECK(movable->pending());
+  readers->disk.set_stalled(true);
+  world.pass(leader_retry);
+  CHECK(movable->value.value().failure == follower_lags());
+  CHECK(patient->pending());
+  reach(7);
+  CHECK(patient->value.value().failure.code == errc::ok);
+  CHECK(theirs.reads == std::vector{read_mode::quorum, read_mode::lease});
+}
+
+TEST_CASE_FIXTURE(gateway_fixture,
+                  "any byte of a member is a valid read mode") {
+  lead("b");
+  for (unsigned byte = 0; byte <= UINT8_MAX; ++byte) {
+    const auto reply = read(static_cast<read_mode>(byte));
+    CHECK(reply->value.value().failure.code == errc::ok);
+    CHECK(theirs.reads.back() <= read_mode::quorum);
+  }
 }
 
 TEST_CASE_FIXTURE(gateway_fixture, "orders of operators wait for a leader, and "

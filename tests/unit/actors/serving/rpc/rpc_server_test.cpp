@@ -1,6 +1,7 @@
 #include "actors/serving/rpc/server_client.hpp"
 
 #include "actors/base/client_memory.hpp"
+#include "actors/raft/read_modes.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "tests/unit/actors/portal_world.hpp"
@@ -157,6 +158,7 @@ struct authorizing_follower : rpc_server_fixture {
   access_control access{
       {}, std::make_shared<token_store>(own_tokens()), &world.time};
   caf::typed_response_promise<read_index_reply> read_index;
+  read_mode mode = read_mode::quorum; // of the request for it
 
   authorizing_follower() {
     serving.access = &access;
@@ -168,15 +170,16 @@ struct authorizing_follower : rpc_server_fixture {
     raft.readers->raft.set_complete_at(world.time.now(), 1s);
     serving.cluster =
         world.stand_in<cluster_client_actor>([&](caf::event_based_actor* self) {
-          return caf::message_handler{[&, self](at::read, read_mode) {
+          return caf::message_handler{[&, self](at::read, read_mode wanted) {
+            mode = wanted;
             return read_index = self->make_response_promise<read_index_reply>();
           }};
         });
   }
-  void catch_up() {
+  void catch_up(const error& failure = {errc::ok, {}}) {
     const auto gateway = std::exchange(serving.cluster, raft.gate());
     world.inside(gateway, [&] {
-      read_index.deliver(read_index_reply{{errc::ok, {}}, {}});
+      read_index.deliver(read_index_reply{failure, {}});
     });
   }
 };
@@ -228,6 +231,12 @@ TEST_CASE_FIXTURE(authorizing_follower, "a proposed write is never returned") {
   world.tell(there, at::unwatch::value, ticket_of(command));
 }
 
+TEST_CASE_FIXTURE(authorizing_follower,
+                  "a request of a 0.4.0 agent keeps waiting for the disk") {
+  CHECK(ask("PUT", "/v1/kv/a?token=" + secret, "1", 7)->pending());
+  CHECK(mode == read_mode::lease);
+}
+
 struct lagging_follower : authorizing_follower {
   const proposal command = tests::encoded(tests::register_node("web1"));
   std::vector<std::string> tokens; // that the leader has received
@@ -274,6 +283,20 @@ TEST_CASE_FIXTURE(lagging_follower,
   CHECK(write->value.value().index == 7);
   CHECK(read_node().commands == std::vector<std::string>{"web1"});
   CHECK(tokens == std::vector<std::string>{secret, secret});
+  CHECK(raft.commands.empty());
+}
+
+TEST_CASE_FIXTURE(lagging_follower,
+                  "it also relays a sync that waits when the disk hangs") {
+  raft.readers->disk.set_stalled(false);
+  const auto write = propose();
+  CHECK(mode == unless_lagging(read_mode::lease));
+  raft.readers->disk.set_stalled(true);
+  catch_up(follower_lags());
+  CHECK(write->pending());
+  commit();
+  CHECK(write->value.value().index == 7);
+  CHECK(tokens == std::vector<std::string>{secret});
   CHECK(raft.commands.empty());
 }
 
