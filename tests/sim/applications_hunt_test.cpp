@@ -103,6 +103,7 @@ constexpr auto rare_runs = std::to_array<rare_run>({
     {"an agent whose only server has a hung disk", 5, 11'990'092},
     {"a reused index between two losses", 3, 12'002'661},
     {"a restore before a registration's response", 3, 12'012'318},
+    {"a registration whose requests are all dropped", 3, 12'051'327},
 });
 
 TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {

@@ -80,6 +80,7 @@ bool was_listed_since(const ledger& past, const instance_key& key,
 } // namespace
 
 teams::teams(site& where) : site_(where) {
+  site_.cluster.net().dropped_requests.emplace();
   site_.cluster.member_rules().equip = [this](std::size_t host,
                                               agent_context& context) {
     std::erase_if(last_probes_,
@@ -251,6 +252,14 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
   if (site_.now() - possible_since > sync_time_max)
     return site_.note("progress", {"a registration waits while writes succeed",
                                    describe(key)});
+  // The weather drops single messages, which a real connection does not.
+  const auto& dropped = site_.cluster.net().dropped_requests;
+  auto was_dropped = [&dropped, id = key.second, known = std::ssize(*dropped)] {
+    return std::any_of(dropped->begin() + known, dropped->end(),
+                       [&](const std::string& request) {
+                         return request.find(id) != std::string::npos;
+                       });
+  };
   auto check_again = [=, this, sent = site_.now(),
                       restores = site_.past.restores](const auto& response) {
     // The write is small, but the catalog that the agent compares is not.
@@ -261,7 +270,8 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
       site_.cluster.time.after(was_prompt ? 250ms : 1s, [=, this] {
         // A restore may have removed it again.
         if (!was_listed_since(site_.past, key, sent))
-          expect_sync(key, was_prompt ? possible_since : site_.now());
+          expect_sync(key, was_prompt && !was_dropped() ? possible_since
+                                                        : site_.now());
       });
   };
   send_http(site_.cluster, key.first,
