@@ -288,9 +288,9 @@ void network::send(letter&& one, io::priority by,
       pass({one.from.server, one.to,
             is_asked ? traffic_of(content) : traffic::forward, &content},
            by, one.kind == io::frame_kind::message);
-  if (!when && dropped_requests && one.kind == io::frame_kind::request &&
-      !is_cut(one.from.server, one.to))
-    dropped_requests->emplace_back(one.bytes.data(), one.bytes.size());
+  if (!when && collects_dropped_requests &&
+      one.kind == io::frame_kind::request && !is_cut(one.from.server, one.to))
+    dropped_requests.emplace_back(one.bytes.data(), one.bytes.size());
   constexpr std::size_t small_mtu = 1400;
   if (!when ||
       (one.bytes.size() > small_mtu &&

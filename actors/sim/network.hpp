@@ -85,8 +85,9 @@ public:
   std::vector<weather_rule> rules; // a later one counts more
   /// Large messages to and from this node are lost, until `mend_all`.
   std::optional<std::size_t> behind_small_mtu;
-  /// If set, collects the requests that the weather drops on intact paths.
-  std::optional<std::vector<std::string>> dropped_requests;
+  bool collects_dropped_requests = false;
+  /// The requests that the weather has dropped on intact paths.
+  std::vector<std::string> dropped_requests;
 
   std::uint64_t seed() const { return seed_; }
   caf::actor_system& system() { return system_; }

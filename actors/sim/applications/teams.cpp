@@ -80,7 +80,7 @@ bool was_listed_since(const ledger& past, const instance_key& key,
 } // namespace
 
 teams::teams(site& where) : site_(where) {
-  site_.cluster.net().dropped_requests.emplace();
+  site_.cluster.net().collects_dropped_requests = true;
   site_.cluster.member_rules().equip = [this](std::size_t host,
                                               agent_context& context) {
     std::erase_if(last_probes_,
@@ -254,8 +254,8 @@ void teams::expect_sync(const instance_key& key, instant possible_since) {
                                    describe(key)});
   // The weather drops single messages, which a real connection does not.
   const auto& dropped = site_.cluster.net().dropped_requests;
-  auto was_dropped = [&dropped, id = key.second, known = std::ssize(*dropped)] {
-    return std::any_of(dropped->begin() + known, dropped->end(),
+  auto was_dropped = [&dropped, id = key.second, known = std::ssize(dropped)] {
+    return std::any_of(dropped.begin() + known, dropped.end(),
                        [&](const std::string& request) {
                          return request.find(id) != std::string::npos;
                        });
