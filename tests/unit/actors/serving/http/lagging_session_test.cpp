@@ -45,10 +45,11 @@ TEST_CASE_FIXTURE(lagging_fixture,
                   "an applied write is not repeated, nor called repeatable") {
   auto session = connect();
   raft.holds = true;
-  send_put(session, "/v1/acl/token?token=root", "{}");
+  send_put(session, "/v1/acl/policy?token=root", R"({"Name": "new"})");
   REQUIRE(session.client->got.empty());
   begin_lagging();
   raft.release();
+  CAPTURE(session.client->got);
   CHECK(has(session.client->got, "the write was applied"));
   CHECK(!has(session.client->got, "No cluster leader"));
   CHECK(forwarded.empty());
