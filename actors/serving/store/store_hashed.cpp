@@ -87,9 +87,11 @@ bool answer_store::accept_hashed(const stored_read& read, int status,
 }
 
 // Only a new token or new permissions can make a difference to a refusal.
+// Nothing is refreshed in an outage, so a witness from that time counts once
+// its own copy is verified afterwards.
 void answer_store::note_witness(stored_copy& copy, instant now) {
   const auto generation = copy.rights.generation;
-  if (!copy.topic || !copy.token->secret ||
+  if (outage_start_ || !copy.topic || !copy.token->secret ||
       std::exchange(copy.witnessed, generation) == generation)
     return;
   auto& topic = *copy.topic;
@@ -108,7 +110,7 @@ void answer_store::set_dns_token(const std::string& token) {
   if (std::exchange(dns_token_, token) == token)
     return;
   copies_.each([&](stored_copy& copy) {
-    if (std::exchange(copy.lacks_witness, false))
+    if (std::exchange(copy.lacks_witness, false) && !outage_start_)
       copy.is_stranded = false;
     if (copy.topic)
       ++copy.topic->witness_changes;

@@ -122,6 +122,33 @@ TEST_CASE_FIXTURE(restarted_host,
   CHECK(find_in_outage() == "first");
 }
 
+TEST_CASE_FIXTURE(restarted_host, "no witness is tried without a leader") {
+  needed_witness = "witness";
+  read_and_restart();
+  run(5s);
+  change(web_topic, "second");
+  answers->set_level(agent::service_level::stale_reads, now);
+  token = needed_witness;
+  grant = {3};
+  put(web, body, index);
+  run(2s);
+  std::string wanted = "first";
+  SUBCASE("the copy answers when the last server fails") {}
+  SUBCASE("and after a new DNS token") {
+    answers->set_dns_token("other");
+  }
+  SUBCASE("and after a restart") {
+    save();
+    start();
+  }
+  SUBCASE("it is refreshed when a leader returns") {
+    answers->set_level(agent::service_level::full, now);
+    run(30s);
+    wanted = "second";
+  }
+  CHECK(find_in_outage() == wanted);
+}
+
 TEST_CASE_FIXTURE(restarted_host, "newer data of a witness ends the copy") {
   needed_witness = "witness";
   read_and_restart();
