@@ -63,11 +63,15 @@ std::optional<cluster_history> read_history(byte_reader& input) {
   return input.failed() ? std::nullopt : std::optional(std::move(history));
 }
 
-bool cluster_memory::is_restored_elsewhere(const cluster_history& seen) const {
+bool cluster_memory::has_other_log(const cluster_history& seen) const {
   constexpr auto identity = &cluster_history::server::identity;
-  return seen.is_restored && !known_.servers.empty() &&
-         std::ranges::find_first_of(seen.servers, known_.servers, {}, identity,
-                                    identity) == seen.servers.end();
+  // Just after a restore, the catalog still lists the snapshot's servers.
+  const bool has_new_servers =
+      rejected_ ||
+      (!known_.servers.empty() &&
+       std::ranges::find_first_of(seen.servers, known_.servers, {}, identity,
+                                  identity) == seen.servers.end());
+  return seen.applied < known_.applied || (seen.is_restored && has_new_servers);
 }
 
 cluster_verdict cluster_memory::observe(const cluster_history& seen) {

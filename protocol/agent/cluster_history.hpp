@@ -50,9 +50,9 @@ public:
   /// confirmed that it is current.
   cluster_verdict observe(const cluster_history& seen);
 
-  /// Whether `seen` is a restore into new servers. Their log may have passed
-  /// the known index by chance, so the indexes of both cannot be compared.
-  bool is_restored_elsewhere(const cluster_history& seen) const;
+  /// Whether `seen` has lost log entries or is a restore into new servers. Its
+  /// log can pass the known index at any time, so indexes cannot be compared.
+  bool has_other_log(const cluster_history& seen) const;
 
   const cluster_history& known() const { return known_; }
   /// Whether a server must show its history before it gets requests.

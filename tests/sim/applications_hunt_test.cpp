@@ -104,6 +104,7 @@ constexpr auto rare_runs = std::to_array<rare_run>({
     {"a reused index between two losses", 3, 12'002'661},
     {"a restore before a registration's response", 3, 12'012'318},
     {"a registration whose requests are all dropped", 3, 12'051'327},
+    {"a restore that still lists the old servers", 5, 12'081'452},
 });
 
 TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {

@@ -32,9 +32,10 @@ bool accepts_cluster(server_client_state& state,
   auto& cluster = state.outage.cluster;
   const auto known_index = cluster.known().applied;
   const bool was_open = cluster.has_open_change();
-  if (cluster.is_restored_elsewhere(seen))
-    state.store->forget_indexes(state.floor);
+  const bool has_other_log = cluster.has_other_log(seen);
   const auto verdict = cluster.observe(seen);
+  if (has_other_log && verdict == agent::cluster_verdict::same)
+    state.store->forget_indexes(state.floor);
   const bool is_rejected = verdict == agent::cluster_verdict::rejected;
   const auto* effect = is_rejected
                            ? "the agent treats the new cluster as an outage"

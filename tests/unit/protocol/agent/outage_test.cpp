@@ -30,15 +30,31 @@ TEST_CASE("only a contradiction makes a cluster another one") {
             .observe(original()) == replaced);
 }
 
-TEST_CASE("a restore is elsewhere only if every server is new") {
+TEST_CASE("a restore has another log if every server is new") {
   const cluster_memory memory(original(), false);
   cluster_history seen{.applied = 900, .servers = {{3, 800}}};
-  CHECK(!memory.is_restored_elsewhere(seen));
+  CHECK(!memory.has_other_log(seen));
   seen.is_restored = true;
-  CHECK(memory.is_restored_elsewhere(seen));
-  CHECK(!cluster_memory().is_restored_elsewhere(seen));
+  CHECK(memory.has_other_log(seen));
+  CHECK(!cluster_memory().has_other_log(seen));
   seen.servers.push_back({2, 801});
-  CHECK(!memory.is_restored_elsewhere(seen));
+  CHECK(!memory.has_other_log(seen));
+}
+
+TEST_CASE("another log is noticed before the catalog lists its servers") {
+  cluster_memory memory(original(), true);
+  auto seen = original();
+  seen.is_restored = true;
+  CHECK(!memory.has_other_log(seen));
+  SUBCASE("by a lower index") {
+    --seen.applied;
+  }
+  SUBCASE("by the rejection before the restore") {
+    REQUIRE(memory.observe({.applied = 9}) == cluster_verdict::rejected);
+  }
+  CHECK(memory.has_other_log(seen));
+  CHECK(memory.observe(seen) == cluster_verdict::same);
+  CHECK(!memory.has_other_log(seen));
 }
 
 TEST_CASE("a rejected cluster stays so when it overtakes the known one") {
