@@ -94,11 +94,13 @@ def gossip_key(binary, home):
              data_dir=home / name).launch()
     until("a finding", lambda: "extra, stopped" in admin(server, "doctor").out,
           60, every=1)
+    until("the other datacenter's server", lambda: "far.dc2" in server.admin(
+        "GET", "/v1/agent/members?wan=1").text)
     for via in server, client:
+        until("all members", lambda via=via: len(roles(server, via)) == 4)
         equal(roles(server, via), {"server": "consul", "web": "node",
                                    "extra": "node", "stopped": "node"})
     equal(nodes(server), {"server", "web"})
-    contains(server.admin("GET", "/v1/agent/members?wan=1").text, "far.dc2")
     equal(read(server, "/v1/catalog/datacenters"), ["dc1"])
     admin(server, "cluster", "rotate-gossip-key").ok()
     until("they are locked out", lambda: len(roles(server)) == 2, 60)
