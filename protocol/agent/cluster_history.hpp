@@ -50,8 +50,8 @@ public:
   /// confirmed that it is current.
   cluster_verdict observe(const cluster_history& seen);
 
-  /// Whether `seen` has lost log entries or is a restore into new servers. Its
-  /// log can pass the known index at any time, so indexes cannot be compared.
+  /// Whether `seen` is below the known index or is a restore into new servers.
+  /// Its log can pass that index at any time, so indexes cannot be compared.
   bool has_other_log(const cluster_history& seen) const;
 
   const cluster_history& known() const { return known_; }

@@ -49,6 +49,10 @@ TEST_CASE("another log is noticed before the catalog lists its servers") {
   SUBCASE("by a lower index") {
     --seen.applied;
   }
+  SUBCASE("by the lower index of a recovery") {
+    seen.is_restored = false;
+    --seen.applied;
+  }
   SUBCASE("by the rejection before the restore") {
     REQUIRE(memory.observe({.applied = 9}) == cluster_verdict::rejected);
   }
