@@ -87,21 +87,21 @@ bool answer_store::accept_hashed(const stored_read& read, int status,
 }
 
 // Only a new token or new permissions can make a difference to a refusal.
-// Nothing is refreshed in an outage, so a witness from that time counts once
-// its own copy is verified afterwards.
+// The next attempt can be refused too, or be cut short by an outage, so a copy
+// stays stranded until it is refreshed.
 void answer_store::note_witness(stored_copy& copy, instant now) {
   const auto generation = copy.rights.generation;
-  if (outage_start_ || !copy.topic || !copy.token->secret ||
+  if (!copy.topic || !copy.token->secret ||
       std::exchange(copy.witnessed, generation) == generation)
     return;
   auto& topic = *copy.topic;
   ++topic.witness_changes;
   if (std::exchange(topic.has_refusals, false))
-    for (auto* other : topic.copies)
-      if (other->lacks_witness || other->is_stranded) {
-        other->lacks_witness = other->is_stranded = false;
+    for (auto* other : topic.copies) {
+      topic.has_refusals = topic.has_refusals || other->is_stranded;
+      if (std::exchange(other->lacks_witness, false))
         review(*other, now);
-      }
+    }
 }
 
 void answer_store::set_dns_token(const std::string& token) {
@@ -110,8 +110,7 @@ void answer_store::set_dns_token(const std::string& token) {
   if (std::exchange(dns_token_, token) == token)
     return;
   copies_.each([&](stored_copy& copy) {
-    if (std::exchange(copy.lacks_witness, false) && !outage_start_)
-      copy.is_stranded = false;
+    copy.lacks_witness = false;
     if (copy.topic)
       ++copy.topic->witness_changes;
   });

@@ -37,10 +37,10 @@ struct restarted_host : followed_host {
     answers->note_reply("", made.facts, now);
     return made;
   }
-  std::string find_in_outage() {
+  std::string find_in_outage(const std::string& target = web) {
     answers->set_level(agent::service_level::none, now);
     token = app;
-    return find(web);
+    return find(target);
   }
 };
 
@@ -145,6 +145,46 @@ TEST_CASE_FIXTURE(restarted_host, "no witness is tried without a leader") {
     answers->set_level(agent::service_level::full, now);
     run(30s);
     wanted = "second";
+  }
+  CHECK(find_in_outage() == wanted);
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a witness from an election is tried later") {
+  constexpr auto key = "/v1/kv/a?stale";
+  settings.outage.save_key_values = true;
+  start();
+  needed_witness = "witness";
+  put(key, body);
+  read_and_restart();
+  run(5s);
+  change(notices::key_topic("a"), "second");
+  answers->set_level(agent::service_level::stale_reads, now);
+  token = needed_witness;
+  put("/v1/kv/a", body, index); // this copy is never refreshed
+  answers->set_level(agent::service_level::full, now);
+  run(30s);
+  CHECK(find_in_outage(key) == "second");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "the copy answers while a witness is tried") {
+  needed_witness = "witness";
+  read_and_restart();
+  run(5s);
+  change(web_topic, "second");
+  token = "narrow";
+  grant = {3};
+  put(web, "[]", index);
+  std::string wanted = "first";
+  SUBCASE("a reader") {}
+  SUBCASE("a new DNS token") {
+    run(2s);
+    answers->set_dns_token("other");
+  }
+  SUBCASE("until a token with its rules sees newer data") {
+    token = "successor";
+    grant = {7};
+    put(web, body, index);
+    wanted = "none";
   }
   CHECK(find_in_outage() == wanted);
 }
