@@ -223,8 +223,7 @@ private:
   stored_copy* want_service(const stored_read& read, const std::string& name,
                             instant now);
   void drop_packets(const stored_copy& service);
-  void show(const subject& about, topic_copies* topic, modify_index index,
-            instant now);
+  void show(stored_copy& shown, modify_index index, instant now);
   void end_refresh(const stored_read& read, bool has_succeeded, instant now);
   void note_change(const stored_copy& copy, unsaved_change change);
   void pass_token_news(instant now);
@@ -250,9 +249,7 @@ private:
   // store_hashed.cpp
   bool can_refresh(const stored_copy& copy) const;
   void note_stranding(stored_copy& copy);
-  void overtake_stranded(stored_copy& shown);
-  /// A server has sent notices, so it also knows hashed tokens.
-  void note_support();
+  void overtake_stranded(stored_copy& shown, modify_index index);
   bool would_go_back(const stored_copy& copy) const;
   std::shared_ptr<const hashed_token> hashed_token_for(const stored_copy& copy,
                                                        instant now) const;
@@ -302,7 +299,6 @@ private:
   instant paced_until_ = instant::min();
   std::size_t agents_ = 1;
   bool must_review_ = false;
-  bool awaits_support_ = false; // an earlier release has stranded copies
   std::function<void()> wake_;
   instant wake_at_ = instant::max();
 

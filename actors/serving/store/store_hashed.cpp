@@ -17,31 +17,29 @@ void answer_store::note_stranding(stored_copy& copy) {
       copy.is_overtaken || std::exchange(copy.is_stranded, true))
     return;
   copy.topic->has_refusals = true;
-  awaits_support_ = awaits_support_ || !notices_.is_supported();
+  // The refresh that ends this state is due even if nothing changes.
+  settle(copy);
+  copy.is_unverified = true;
   note_change(copy, unsaved_change::content);
 }
 
 // What a token has seen does count for all tokens with the same permissions.
-void answer_store::overtake_stranded(stored_copy& shown) {
-  if (!shown.topic || !shown.topic->has_refusals || shown.about.is_key_prefix ||
-      std::exchange(shown.compared_at, shown.changed_at) == shown.changed_at)
+void answer_store::overtake_stranded(stored_copy& shown, modify_index index) {
+  auto& topic = *shown.topic;
+  if (!topic.has_refusals || std::exchange(shown.compared_at, index) == index)
     return;
   const auto& rights = shown.token->rights;
-  for (auto* other : shown.topic->copies)
-    if (other->is_stranded && other->through < shown.changed_at &&
+  topic.has_refusals = false;
+  for (auto* other : topic.copies) {
+    if (other->is_stranded && other->through < index &&
         (other->token == shown.token ||
          (rights && other->token->rights == rights))) {
       other->is_stranded = false;
       other->is_overtaken = true;
       note_change(*other, unsaved_change::content);
     }
-}
-
-void answer_store::note_support() {
-  if (std::exchange(awaits_support_, false))
-    copies_.each([](stored_copy& copy) {
-      copy.is_stranded = copy.is_stranded && copy.lacks_witness;
-    });
+    topic.has_refusals |= other->is_stranded || other->lacks_witness;
+  }
 }
 
 bool answer_store::would_go_back(const stored_copy& copy) const {
@@ -96,12 +94,10 @@ void answer_store::note_witness(stored_copy& copy, instant now) {
     return;
   auto& topic = *copy.topic;
   ++topic.witness_changes;
-  if (std::exchange(topic.has_refusals, false))
-    for (auto* other : topic.copies) {
-      topic.has_refusals = topic.has_refusals || other->is_stranded;
+  if (topic.has_refusals)
+    for (auto* other : topic.copies)
       if (std::exchange(other->lacks_witness, false))
         review(*other, now);
-    }
 }
 
 void answer_store::set_dns_token(const std::string& token) {

@@ -163,7 +163,7 @@ bool answer_store::may_answer(stored_copy& copy, instant now) {
     copies_.unpack(copy);
     wake_by(now + steady_pause_max);
   }
-  show(copy.about, copy.topic, copy.changed_at, now);
+  show(copy, copy.changed_at, now);
   return copy.content != nullptr;
 }
 
@@ -375,10 +375,8 @@ std::optional<view_snapshot> answer_store::fall_back(const stored_read& read,
   const bool is_usable =
       found.content && (request.is_internal || is_current(*copy, now) ||
                         !is_empty_result(*found.content->response()));
-  if (is_usable) {
-    show(copy->about, copy->topic, copy->changed_at, now);
-    overtake_stranded(*copy);
-  }
+  if (is_usable)
+    show(*copy, copy->changed_at, now);
   copies_.trim();
   return is_usable ? std::optional(found) : std::nullopt;
 }
@@ -397,10 +395,8 @@ dns_copy answer_store::fall_back_dns(const store_request& request,
     found.first_address = samples.front();
     std::ranges::rotate(samples, samples.begin() + 1);
   }
-  if (!copy->is_sample) {
-    show(copy->about, copy->topic, copy->changed_at, now);
-    overtake_stranded(*copy);
-  }
+  if (!copy->is_sample)
+    show(*copy, copy->changed_at, now);
   copies_.trim();
   return found;
 }

@@ -107,8 +107,9 @@ void answer_store::on_erase(stored_copy& copy) {
   }
 }
 
-void answer_store::show(const subject& about, topic_copies* topic,
-                        modify_index index, instant now) {
+void answer_store::show(stored_copy& shown, modify_index index, instant now) {
+  const auto& about = shown.about;
+  auto* topic = shown.topic;
   shown_ = std::max(shown_, index);
   auto& of_kind = about.has_key_values ? shown_keys_ : shown_catalog_;
   if (!about.resolves_token)
@@ -116,15 +117,18 @@ void answer_store::show(const subject& about, topic_copies* topic,
   // Different prefixes share a topic, and do not contradict each other.
   if (about.is_key_prefix)
     shown_prefixes_ = std::max(shown_prefixes_, index);
-  if (topic == nullptr || about.is_key_prefix || index <= topic->seen)
+  if (topic == nullptr || about.is_key_prefix)
     return;
-  topic->seen = index;
-  topic->seen_at = now;
-  for (auto* copy : topic->copies)
-    if (copy->through < index) {
-      note_change(*copy, unsaved_change::content);
-      review(*copy, now);
-    }
+  if (index > topic->seen) {
+    topic->seen = index;
+    topic->seen_at = now;
+    for (auto* copy : topic->copies)
+      if (copy->through < index) {
+        note_change(*copy, unsaved_change::content);
+        review(*copy, now);
+      }
+  }
+  overtake_stranded(shown, index); // last, because a review can strand a copy
 }
 
 void answer_store::set_content(stored_copy& copy, const store_request& request,
@@ -189,7 +193,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
       (fetched.rights.generation == 0 ||
        (state_index > 0 && fetched.through < copy.changed_at))) {
     if (!read.is_refresh)
-      show(copy.about, copy.topic, changed_at, now);
+      show(copy, changed_at, now);
     return nullptr; // a later response has overtaken it
   }
   if (!copy.content || !copy.content->equals(*fetched.content))
@@ -218,8 +222,7 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
         copy.is_wanted ||
         (!request.is_internal &&
          std::max(request.max_age, accepted_age(request)) >= span{});
-    show(copy.about, copy.topic, changed_at, now);
-    overtake_stranded(copy);
+    show(copy, changed_at, now);
   }
   note_witness(copy, now);
   return &copy;
@@ -334,7 +337,7 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
   if (is_needed && !read.is_refresh && read.request.about.is_service &&
       facts.changed_at > 0)
     if (auto* service = want_service(read, read.request.service, now)) {
-      show(service->about, service->topic, facts.changed_at, now);
+      show(*service, facts.changed_at, now);
       is_needed = !service->content || service->is_sample ||
                   service->has_aliases || is_behind(*service) ||
                   service->rights.generation != read.token->generation;

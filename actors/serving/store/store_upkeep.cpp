@@ -258,7 +258,6 @@ void answer_store::on_report(const notices::poll& sent,
     if (must_review_)
       copies_.each([&](stored_copy& copy) { settle(copy); });
     notices_.on_report(sent, *response);
-    note_support();
     for (auto [id, index] : response->changed)
       if (const auto* topic = copies_.find(id))
         for (auto* copy : topic->copies)

@@ -37,6 +37,16 @@ struct restarted_host : followed_host {
     answers->note_reply("", made.facts, now);
     return made;
   }
+  // The copy is stranded, and a token that is no witness reads a change.
+  void strand_behind_narrow_token() {
+    needed_witness = "witness";
+    read_and_restart();
+    run(5s);
+    change(web_topic, "second");
+    token = "narrow";
+    grant = {3};
+    put(web, "[]", index);
+  }
   std::string find_in_outage(const std::string& target = web) {
     answers->set_level(agent::service_level::none, now);
     token = app;
@@ -105,13 +115,7 @@ TEST_CASE_FIXTURE(restarted_host, "a refusal lasts until there is a witness") {
 
 TEST_CASE_FIXTURE(restarted_host,
                   "a token that is no witness does not end the copy") {
-  needed_witness = "witness";
-  read_and_restart();
-  run(5s);
-  change(web_topic, "second");
-  token = "narrow";
-  grant = {3};
-  put(web, "[]", index);
+  strand_behind_narrow_token();
   run(2s);
   SUBCASE("in this run") {}
   SUBCASE("after a restart in the outage") {
@@ -167,13 +171,7 @@ TEST_CASE_FIXTURE(restarted_host, "a witness from an election is tried later") {
 }
 
 TEST_CASE_FIXTURE(restarted_host, "the copy answers while a witness is tried") {
-  needed_witness = "witness";
-  read_and_restart();
-  run(5s);
-  change(web_topic, "second");
-  token = "narrow";
-  grant = {3};
-  put(web, "[]", index);
+  strand_behind_narrow_token();
   std::string wanted = "first";
   SUBCASE("a reader") {}
   SUBCASE("a new DNS token") {
@@ -201,6 +199,20 @@ TEST_CASE_FIXTURE(restarted_host, "newer data of a witness ends the copy") {
   change(web_topic, "second");
   token = needed_witness;
   put(web, body, index);
+  CHECK(find_in_outage() == "none");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a newer local answer ends the copy") {
+  needed_witness = "witness";
+  read_and_restart();
+  token = "successor";
+  put(web, body);
+  run(5s);
+  for (int i = 0; i < steady_reads_min; ++i)
+    local(web);
+  change(web_topic, "second");
+  run(2s);
+  REQUIRE(local(web) == "second");
   CHECK(find_in_outage() == "none");
 }
 
@@ -237,9 +249,15 @@ TEST_CASE_FIXTURE(restarted_host, "a server of 0.5.0 strands the copy") {
     grant = {7};
     wanted = "none";
   }
+  SUBCASE("and between its upgrade and the refresh") {
+    now += notices::follower::unsupported_pause;
+    run(100ms);
+  }
   SUBCASE("only until it is upgraded") {
+    grant = {7}; // of the refreshed token
     run(1min);
-    REQUIRE(received.size() == 1);
+    REQUIRE(received.size() == 2);
+    grant = {3};
     wanted = "none";
   }
   put(web, "second", ++index);
