@@ -89,15 +89,14 @@ remote_reply response_of(const tests::reply_ptr<remote_reply>& request) {
   return request->value.value_or(remote_reply{});
 }
 
-/// A client agent and five servers, of which `current` has stopped responding.
-struct failover_fixture {
+/// A client agent that has just started, and five servers that it may join.
+struct starting_fixture {
   tests::actor_world world;
   fake_servers servers;
+  server_list known;
   cluster_client_actor gateway;
-  fake_server* current = nullptr;
 
-  failover_fixture() {
-    server_list known;
+  starting_fixture() {
     for (const auto* name : {"a", "b", "c", "d", "e"}) {
       auto& server = servers.by_address[name];
       server.actor = world.stand_in<caf::actor>(
@@ -114,19 +113,29 @@ struct failover_fixture {
     parts->carrier = &servers;
     parts->store = std::make_shared<answer_store>(store_settings());
     gateway = world.spawn(server_client, std::move(parts));
-    world.tell(gateway, at::update::value, known);
-    call("PUT");
-    for (auto& [name, server] : servers.by_address)
-      if (std::exchange(server.requests, 0) > 0)
-        current = &server;
-    current->responds = current->confirms_leader = false;
   }
+
+  void join() { world.tell(gateway, at::update::value, known); }
 
   tests::reply_ptr<remote_reply> call(const char* method,
                                       const char* target = "/v1/kv/a") {
     return world.ask<remote_reply>(
         gateway, at::call::value,
         remote_request{9, "web1", method, target, {}, {}});
+  }
+};
+
+/// The agent has joined, and its server `current` has stopped responding.
+struct failover_fixture : starting_fixture {
+  fake_server* current = nullptr;
+
+  failover_fixture() {
+    join();
+    call("PUT");
+    for (auto& [name, server] : servers.by_address)
+      if (std::exchange(server.requests, 0) > 0)
+        current = &server;
+    current->responds = current->confirms_leader = false;
   }
 
   int elsewhere(int fake_server::*counter) {
@@ -141,6 +150,23 @@ struct failover_fixture {
       server.confirms_leader = confirms && &server != current;
   }
 };
+
+TEST_CASE_FIXTURE(starting_fixture, "requests wait for the first join") {
+  const auto read = call("GET");
+  const auto write = call("PUT");
+  world.pass(first_join_wait / 2);
+  join();
+  world.pass(leader_retry);
+  CHECK(response_of(read).status == 200);
+  CHECK(response_of(write).status == 200);
+}
+
+TEST_CASE_FIXTURE(starting_fixture, "requests wait no longer without a join") {
+  const auto write = call("PUT");
+  world.pass(first_join_wait + leader_retry);
+  CHECK(response_of(write).failure.text == "No known Consul servers");
+  CHECK(response_of(call("GET")).failure.text == "No known Consul servers");
+}
 
 TEST_CASE_FIXTURE(failover_fixture, "a write at a lost server fails in time, "
                                     "and the next goes to another server") {
@@ -333,23 +359,11 @@ TEST_CASE_FIXTURE(failover_fixture,
   CHECK(response_of(write).failure.code == errc::in_doubt);
 }
 
-TEST_CASE("an agent that joins contacts only one of the servers") {
-  tests::actor_world world;
-  fake_servers servers;
-  auto parts = std::make_shared<server_client_parts>();
-  parts->readers = std::make_shared<shared_state>();
-  parts->time = &world.time;
-  parts->carrier = &servers;
-  parts->store = std::make_shared<answer_store>(store_settings());
-  auto agent = world.spawn(server_client, std::move(parts));
-  server_list known;
-  for (const auto* name : {"a", "b", "c", "d", "e"}) {
-    auto& server = servers.by_address[name];
-    server.actor = world.stand_in<caf::actor>(
-        [&server](auto* self) { return server.handlers(self); });
-    auto& record = known.servers.emplace_back();
-    record.id = record.address = name;
-    world.tell(agent, at::update::value, known);
+TEST_CASE_FIXTURE(starting_fixture,
+                  "an agent that joins contacts only one of the servers") {
+  for (const auto& server : std::exchange(known.servers, {})) {
+    known.servers.push_back(server);
+    join();
   }
   world.pass(1s);
   CHECK(std::ranges::count_if(servers.by_address, [](const auto& entry) {
