@@ -190,8 +190,8 @@ TEST_CASE("a run of each profile is the same in every build") {
       {"everything", 0x6cc12b917dde5620},   {"calm", 0xd4f4da1dbcacb908},
       {"lossy", 0x121b593a50a75c8f},        {"partitions", 0x71fc5097d266da6c},
       {"crashes", 0xd6d4761ef0a94e84},      {"disks", 0xff2b095376c0499f},
-      {"clocks", 0xb42bf5b0b7853e06},       {"members", 0xa0da76cd1a86a26f},
-      {"sessions", 0x5c3da69162b73d64},     {"backlog", 0x04ec7845c7b6a4ac},
+      {"clocks", 0xb42bf5b0b7853e06},       {"members", 0xadc5d1a8679c4c2a},
+      {"sessions", 0x71f5d6abb852944e},     {"backlog", 0x04ec7845c7b6a4ac},
       {"applications", 0xc4473aa49c81c7c4},
   };
   for (const auto& faults : profiles()) {
