@@ -411,10 +411,12 @@ bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
     job->give_up(outage_error(state));
     return true;
   }
-  // The listeners open before the first join, which gets `first_join_wait`.
+  // The listeners open before the first join.
+  const bool awaits_join = now < outage.join_deadline &&
+                           job->plan.sent_for == request_plan::purpose::client;
   const bool awaits_verdict =
       !state.selector.has_servers() && !is_down &&
-      job->plan.sent_for == request_plan::purpose::client;
+      (awaits_join || job->plan.copy != request_plan::copy_state::none);
   if (is_unproven || awaits_verdict)
     hold(self, job, outage_error(state));
   return is_unproven || awaits_verdict;

@@ -168,6 +168,21 @@ TEST_CASE_FIXTURE(starting_fixture, "requests wait no longer without a join") {
   CHECK(response_of(call("GET")).failure.text == "No known Consul servers");
 }
 
+TEST_CASE_FIXTURE(failover_fixture,
+                  "requests do not wait after gossip has dropped all servers") {
+  const auto query = call("GET", "/v1/kv/a?index=5");
+  world.pass(first_join_wait);
+  world.tell(gateway, at::update::value, server_list{});
+  world.pass(1s);
+  world.inside(current->actor, [this] {
+    remote_reply change{.status = 200, .facts = {.state_index = 6}};
+    seal(change);
+    current->held.deliver(change);
+  });
+  REQUIRE(response_of(query).status == 200);
+  CHECK(response_of(call("PUT")).failure.text == "No known Consul servers");
+}
+
 TEST_CASE_FIXTURE(failover_fixture, "a write at a lost server fails in time, "
                                     "and the next goes to another server") {
   auto write = call("PUT");
