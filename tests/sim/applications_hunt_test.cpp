@@ -105,6 +105,7 @@ constexpr auto rare_runs = std::to_array<rare_run>({
     {"a restore before a registration's response", 3, 12'012'318},
     {"a registration whose requests are all dropped", 3, 12'051'327},
     {"a restore that still lists the old servers", 5, 12'081'452},
+    {"an outage while a new witness is tried", 3, 12'140'223},
 });
 
 TEST_CASE("rare faults violate no invariant" * doctest::skip(is_slow)) {

@@ -4,6 +4,21 @@
 
 namespace praetor::actors {
 
+namespace {
+
+// Servers do not report filtering to the anonymous token.
+bool is_hidden_by_acls(const stored_copy& copy) {
+  if (!copy.content || !copy.is_negative)
+    return false;
+  const auto& response = *copy.content->response();
+  return response.status == 403 || copy.token->is_anonymous ||
+         std::ranges::count(response.headers,
+                            "X-Consul-Results-Filtered-By-ACLs",
+                            &http::header::name) > 0;
+}
+
+} // namespace
+
 // A server that sends no notices does not know hashed tokens either.
 bool answer_store::can_refresh(const stored_copy& copy) const {
   return copy.token->secret || (copy.topic && copy.kind() != copy_kind::dns &&
@@ -85,8 +100,7 @@ bool answer_store::accept_hashed(const stored_read& read, int status,
 }
 
 // Only a new token or new permissions can make a difference to a refusal.
-// The next attempt can be refused too, or be cut short by an outage, so a copy
-// stays stranded until it is refreshed.
+// Until a server has refused the token as a witness, its data counts for all.
 void answer_store::note_witness(stored_copy& copy, instant now) {
   const auto generation = copy.rights.generation;
   if (!copy.topic || !copy.token->secret ||
@@ -94,10 +108,15 @@ void answer_store::note_witness(stored_copy& copy, instant now) {
     return;
   auto& topic = *copy.topic;
   ++topic.witness_changes;
-  if (topic.has_refusals)
-    for (auto* other : topic.copies)
-      if (std::exchange(other->lacks_witness, false))
-        review(*other, now);
+  if (!topic.has_refusals)
+    return;
+  const bool has_no_data = is_hidden_by_acls(copy);
+  for (auto* other : topic.copies)
+    if (other->lacks_witness || other->is_stranded) {
+      other->lacks_witness = false;
+      other->is_stranded = other->is_stranded && has_no_data;
+      review(*other, now);
+    }
 }
 
 void answer_store::set_dns_token(const std::string& token) {

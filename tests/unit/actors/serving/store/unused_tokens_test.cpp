@@ -37,15 +37,21 @@ struct restarted_host : followed_host {
     answers->note_reply("", made.facts, now);
     return made;
   }
-  // The copy is stranded, and a token that is no witness reads a change.
-  void strand_behind_narrow_token() {
+  // The copy is refused, and misses a change. The next reader has other rules.
+  void strand_and_change() {
     needed_witness = "witness";
     read_and_restart();
     run(5s);
     change(web_topic, "second");
     token = "narrow";
     grant = {3};
-    put(web, "[]", index);
+  }
+  void put_hidden_result() {
+    const auto read = begin(web);
+    auto hidden = reply("[]", index);
+    if (!token.empty())
+      hidden.headers.push_back({"X-Consul-Results-Filtered-By-ACLs", "true"});
+    answers->complete(read, hidden, now);
   }
   std::string find_in_outage(const std::string& target = web) {
     answers->set_level(agent::service_level::none, now);
@@ -115,7 +121,8 @@ TEST_CASE_FIXTURE(restarted_host, "a refusal lasts until there is a witness") {
 
 TEST_CASE_FIXTURE(restarted_host,
                   "a token that is no witness does not end the copy") {
-  strand_behind_narrow_token();
+  strand_and_change();
+  put(web, "fewer", index);
   run(2s);
   SUBCASE("in this run") {}
   SUBCASE("after a restart in the outage") {
@@ -126,15 +133,11 @@ TEST_CASE_FIXTURE(restarted_host,
   CHECK(find_in_outage() == "first");
 }
 
-TEST_CASE_FIXTURE(restarted_host, "no witness is tried without a leader") {
-  needed_witness = "witness";
-  read_and_restart();
-  run(5s);
-  change(web_topic, "second");
+TEST_CASE_FIXTURE(restarted_host, "a witness is tried after an outage") {
+  strand_and_change();
   answers->set_level(agent::service_level::stale_reads, now);
   token = needed_witness;
-  grant = {3};
-  put(web, body, index);
+  put_hidden_result();
   run(2s);
   std::string wanted = "first";
   SUBCASE("the copy answers when the last server fails") {}
@@ -170,11 +173,29 @@ TEST_CASE_FIXTURE(restarted_host, "a witness from an election is tried later") {
   CHECK(find_in_outage(key) == "second");
 }
 
-TEST_CASE_FIXTURE(restarted_host, "the copy answers while a witness is tried") {
-  strand_behind_narrow_token();
+TEST_CASE_FIXTURE(restarted_host, "a possible witness ends the stranding") {
+  strand_and_change();
+  SUBCASE("with a leader") {}
+  SUBCASE("without one") {
+    answers->set_level(agent::service_level::stale_reads, now);
+  }
+  SUBCASE("also if no instance is left") {
+    body = "[]";
+  }
+  put(web, body, index);
+  CHECK(find_in_outage() == "none");
+}
+
+TEST_CASE_FIXTURE(restarted_host, "a hidden result leaves the copy stranded") {
+  strand_and_change();
+  put_hidden_result();
   std::string wanted = "first";
-  SUBCASE("a reader") {}
-  SUBCASE("a new DNS token") {
+  SUBCASE("while its token is tried") {}
+  SUBCASE("or the anonymous token") {
+    token = "";
+    put_hidden_result();
+  }
+  SUBCASE("or a new DNS token") {
     run(2s);
     answers->set_dns_token("other");
   }
