@@ -6,12 +6,14 @@ namespace praetor::actors {
 
 namespace {
 
-// Servers do not report filtering to the anonymous token.
+// Servers report filtering neither to the anonymous token nor by DNS, nor in a
+// sample, whose service is never empty.
 bool is_hidden_by_acls(const stored_copy& copy) {
   if (!copy.content || !copy.is_negative)
     return false;
   const auto& response = *copy.content->response();
   return response.status == 403 || copy.token->is_anonymous ||
+         copy.kind() == copy_kind::dns || copy.is_sample ||
          std::ranges::count(response.headers,
                             "X-Consul-Results-Filtered-By-ACLs",
                             &http::header::name) > 0;

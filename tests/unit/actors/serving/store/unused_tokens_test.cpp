@@ -195,6 +195,19 @@ TEST_CASE_FIXTURE(restarted_host, "a hidden result leaves the copy stranded") {
     token = "";
     put_hidden_result();
   }
+  SUBCASE("or the DNS token after a name error") {
+    using namespace std::string_literals;
+    auto packet = "\0\1\0\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\1\0\1"s;
+    stored_read read{store_request_of(packet, {}).value_or(store_request())};
+    REQUIRE(read.request.about.topic == web_topic);
+    token = read.request.token = "dns";
+    remote_question query;
+    answers->begin(read, query, false, now);
+    packet.replace(2, 2, "\x80\3");
+    answers->complete(
+        read, remote_packet{.bytes = packet, .facts = reply("", index).facts},
+        false, now);
+  }
   SUBCASE("or a new DNS token") {
     run(2s);
     answers->set_dns_token("other");
