@@ -59,6 +59,9 @@ inline constexpr std::array features = {
             "builtin/registrar, and atomic restores of policies and roles"},
     feature{"backup-policy", "ft_bp", "backup_policy_since",
             "one location, schedule and key for the backups of all servers"},
+    feature{"release-0.7", "ft_07", "release_0_7_since",
+            "the cluster's ID, and everything else that only 0.7.0 and later "
+            "can read"},
 };
 
 constexpr const char* tag_of_feature(feature_id id) {

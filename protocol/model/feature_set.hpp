@@ -22,6 +22,7 @@ enum class feature_id : std::uint8_t {
   ephemeral_hosts,
   program_templates,
   backup_policy,
+  release_0_7, // everything new that release 0.7.0 stores
 };
 
 /// The features that all servers have. By default, none is blocked.
