@@ -17,7 +17,9 @@
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/kv/key_restorer.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 #include "storage/state/quota/growth.hpp"
+#include "storage/state/restore/generation.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -199,6 +201,11 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
     return "ACLs of a secondary datacenter require the local-logins";
   if (lacks(feature_id::discovery_rules) && has_discovery_rules(archived))
     return "config entries require the discovery-rules";
+  if (lacks(feature_id::release_0_7) &&
+      std::ranges::any_of(all_peers(archived), [](const auto& peer) {
+        return peer->peering->dialer_generation != 0;
+      }))
+    return "peerings require the release-0.7";
   return {};
 }
 
@@ -223,6 +230,9 @@ restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
                                                ok.failure().text));
     return promise;
   }
+  storage::prepare_succession(
+      archive.state, *parts.cluster_state->state.newest().shared(),
+      is_feature_enabled(self, gossip::feature_id::release_0_7), wall_now());
   auto job = std::make_shared<restoring>();
   job->id = parts.make_id();
   job->state_bytes = storage::state_memory(archive.state);

@@ -3,6 +3,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/identity_settings.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/pki/host_certificates.hpp"
 
@@ -100,6 +101,7 @@ void follow_enrollment(enrollment_server_ptr self) {
   if (!state.table || table->trust != state.table->trust ||
       !table->revoked_servers.same(state.table->revoked_servers)) {
     state.has_news = true;
+    process_jobs().forget(waiting_hosts_job); // they may accept the new chain
     if (state.use_trust)
       state.shared->jobs.report(adopted_trust_job,
                                 state.use_trust(*table->trust));

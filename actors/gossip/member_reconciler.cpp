@@ -23,24 +23,6 @@ using gossip::member_status;
 // Of members, and of the service `consul` in the catalogue.
 constexpr const char* disk_tag = "disk";
 
-// -- where the servers are ---------------------------------------------------
-
-void tell_servers(member_reconciler_ptr self) {
-  auto& state = self->state;
-  auto now = usable_servers(state);
-  if (now == state.servers)
-    return;
-  state.servers = now;
-  // Before anybody sends a new server what it may not know.
-  follow_upgrade(self);
-  if (state.joins)
-    self->send(state.joins, at::update::value, std::move(now));
-  else if (state.certificates)
-    self->send(state.certificates, at::update::value, std::move(now));
-  else if (!state.raft)
-    self->send(state.cluster, at::update::value, std::move(now));
-}
-
 // -- the catalogue -----------------------------------------------------------
 
 storage::presence presence_of(member_status status) {
@@ -83,8 +65,6 @@ storage::member_view view_of(const member_reconciler_state& state,
   // Operators see it where they look at the servers' health.
   if (auto disk = tag(one, disk_tag); !disk.empty())
     made.server_meta.emplace(disk_tag, disk);
-  if (is_of_other_cluster(state, made.id))
-    made.server_meta.emplace(storage::other_cluster_tag, "true");
   return made;
 }
 
@@ -148,7 +128,7 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
     state.unenrolled.insert(name);
   if (evict_if_revoked(self, *newest, found->second))
     view.state = storage::presence::gone;
-  else if (is_stranger)
+  else if (is_stranger || !hide_other_generation(state, found->second, view))
     return;
   state.unlisted.erase(model::fold(name));
   for (auto& command : storage::to_show(newest->catalog, view))
@@ -283,8 +263,6 @@ void make_leave(member_reconciler_ptr self, const std::string& name) {
             });
 }
 
-void steer(member_reconciler_ptr self);
-
 void decide(member_reconciler_ptr self, const cluster_view& view) {
   auto& state = self->state;
   state.changing = false;
@@ -301,7 +279,7 @@ void decide(member_reconciler_ptr self, const cluster_view& view) {
   auto seen = seen_servers(state, newest->catalog);
   for (auto& server : seen)
     server.stays_out |= is_barred_from_raft(*newest, server.name);
-  note_origins(self, known, seen, [=] { steer(self); });
+  mark_other_generations(state, known, seen);
   for (auto& name : raft::to_forget(rules, known, seen))
     make_leave(self, name);
   auto wanted = raft::next_change(rules, known, seen);
@@ -324,6 +302,14 @@ void steer(member_reconciler_ptr self) {
 // -- messages ----------------------------------------------------------------
 
 void tell_own(member_reconciler_ptr self);
+
+void review_servers(member_reconciler_ptr self) {
+  review_generations(self, [=] {
+    tell_own(self);
+    reconcile_dirty(self);
+    steer(self);
+  });
+}
 
 void on_news(member_reconciler_ptr self, const pool_event& news) {
   auto* heard = std::get_if<gossip::member_change>(&news.what);
@@ -363,6 +349,8 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   else if (state.prober && heard->what == gossip::change::joined)
     tell_own(self);
   tell_servers(self);
+  if (is_server(one))
+    review_servers(self);
   reconcile_dirty(self);
 }
 
@@ -370,10 +358,12 @@ void on_leadership(member_reconciler_ptr self, bool leads) {
   auto& state = self->state;
   if (std::exchange(state.leads, leads) != leads) {
     state.being_removed.clear();
-    state.claims.clear();
     state.being_added.reset();
   }
   follow_upgrade(self); // the Raft configuration may have changed
+  if (state.prober)
+    tell_own(self);
+  review_servers(self);
   if (leads)
     reconcile_all(self);
   follow_token_mode(state);
@@ -429,7 +419,7 @@ void tell_own(member_reconciler_ptr self) {
       {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""},
       {gossip::agent_tokens_tag, to_text(state.agent_tokens)}};
   gossip::add_feature_tags(now, state.upgrades);
-  add_voters_tag(state, now);
+  add_generation_tag(state, now);
   if (!state.members.contains(state.node_name) || state.told == now)
     return;
   state.told = now;
@@ -455,13 +445,13 @@ void tick(member_reconciler_ptr self) {
   repeat_join(self, state.prober, state.wanted, state.time->now(), "LAN",
               lacks_servers(state));
   if (!state.raft) {
-    tell_servers(self);
     state.time->remind(self, autopilot_interval, at::tick::value);
     return;
   }
   follow_upgrade(self);
   follow_token_mode(state);
   tell_own(self);
+  review_servers(self);
   if (state.leads && state.time->now() >= state.reconcile_due)
     reconcile_all(self);
   mark_revoked_members(state);

@@ -8,8 +8,8 @@
 #include "actors/transport/carrier.hpp"
 #include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/features.hpp"
-#include "protocol/gossip/own_cluster.hpp"
-#include "protocol/raft/origin.hpp"
+#include "protocol/raft/autopilot.hpp"
+#include "protocol/raft/generation.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 #include <functional>
@@ -17,7 +17,13 @@
 #include <optional>
 #include <set>
 
+namespace praetor::storage {
+class disk;
+} // namespace praetor::storage
+
 namespace praetor::actors {
+
+struct server;
 
 /// How often the leader compares Raft's configuration with the members.
 inline constexpr span autopilot_interval = std::chrono::seconds(1);
@@ -34,7 +40,7 @@ inline constexpr std::size_t reconciled_at_once_max = 1024;
 /// server that is still in Raft after this time is dropped: the removal failed.
 inline constexpr span removal_time_max = std::chrono::seconds(30);
 
-/// How often a server that may be added is asked which cluster it belongs to.
+/// How often a server that may have another log is asked for its generation.
 inline constexpr span claim_interval = std::chrono::seconds(1);
 
 /// How often the log says that a server belongs to another cluster.
@@ -62,8 +68,10 @@ struct member_reconciler_parts {
   gossip_prober_actor prober;                  // none: no other nodes
   pool_join wanted;                            // LAN addresses to join
   std::vector<model::known_member> remembered; // from before the restart
-  gossip::own_cluster own_cluster;             // of a client agent
-  std::function<void(const std::string&)> save_own_cluster = [](const auto&) {};
+  std::string data_dir;
+  /// The voter whose later generation has stopped this server, if any.
+  node_id superseded_by;
+  std::function<status(const node_id&)> save_superseded;
   std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: all servers are of this cluster
@@ -78,12 +86,13 @@ struct member_reconciler_parts {
   std::function<status(gossip::token_mode)> save_agent_tokens;
 };
 
-/// What a server said of its cluster.
+/// What a server has said of its log over the server link.
 struct server_claim {
-  std::optional<raft::membership_claim> said;
-  std::size_t answers = 0;
+  std::optional<raft::log_relation> relation;
   instant due{};        // when to ask again
-  instant report_due{}; // set if it belongs to another cluster
+  instant report_due{}; // of the next log line about it
+
+  bool is_foreign() const { return relation >= raft::log_relation::later; }
 };
 
 /// Reports the servers' addresses to the node's other actors. On the leader,
@@ -129,21 +138,15 @@ member_reconciler_actor::behavior_type
 member_reconciler(member_reconciler_ptr self,
                   std::shared_ptr<member_reconciler_parts> parts);
 
+// -- server_addresses.cpp
+
+/// Reports the present servers, if they have changed.
+void tell_servers(member_reconciler_ptr self);
+
 // -- upgrade.cpp
 
 /// Publishes whether what servers of the first release cannot read may be used.
 void follow_upgrade(member_reconciler_ptr self);
-
-// -- cluster_choice.cpp
-
-/// Loads `own_cluster` from the directory, and saves its changes there.
-void persist_own_cluster(member_reconciler_parts& parts,
-                         const std::string& directory);
-/// The present servers. A client agent leaves out those of other clusters.
-server_list usable_servers(member_reconciler_state& state);
-/// Adds `gossip::voters_tag` to the changes of this server's tags.
-void add_voters_tag(const member_reconciler_state& state,
-                    gossip::tag_map& changes);
 
 // -- token_switch.cpp
 
@@ -178,17 +181,29 @@ bool is_unenrolled(const member_reconciler_state& state,
 /// On the leader, moves accepted members to `dirty` and reports the others.
 void review_unenrolled(member_reconciler_state& state);
 
-// -- member_origins.cpp
+// -- other_generations.cpp
 
-/// Marks the servers that are not to be added, because they belong to another
-/// cluster or have not said yet to which. Asks them, and calls `heard` for each
-/// answer.
-void note_origins(member_reconciler_ptr self,
-                  const std::vector<raft::known_server>& known,
-                  std::vector<raft::seen_server>& seen,
-                  const std::function<void()>& heard);
-bool is_of_other_cluster(const member_reconciler_state& state,
-                         const node_id& id);
+/// Lets the server remember on this disk that it was superseded.
+void watch_for_recovery(member_reconciler_parts& parts, const server& core,
+                        const std::string& data_dir,
+                        std::shared_ptr<storage::disk> disk);
+/// Adds `generation_tag` to the changes of this server's tags.
+void add_generation_tag(const member_reconciler_state& state,
+                        gossip::tag_map& changes);
+/// Asks the servers that may have another log, and calls `heard` for each
+/// answer. Reports them, and stops this server if one has superseded it.
+void review_generations(member_reconciler_ptr self,
+                        const std::function<void()>& heard);
+/// Marks the servers that are not to be added, because they have another log or
+/// have not shown theirs yet.
+void mark_other_generations(const member_reconciler_state& state,
+                            const std::vector<raft::known_server>& known,
+                            std::vector<raft::seen_server>& seen);
+/// Keeps such servers out of the catalog, where clients would find them.
+/// Returns false if the member's node must stay as it is.
+bool hide_other_generation(const member_reconciler_state& state,
+                           const gossip::member& member,
+                           storage::member_view& view);
 
 } // namespace praetor::actors
 

@@ -2,6 +2,7 @@
 
 #include "actors/config/node_settings.hpp"
 
+#include <charconv>
 #include <cstdlib>
 
 namespace praetor::actors {
@@ -31,6 +32,7 @@ gossip::token_mode token_mode_of(const gossip::member& member) {
 }
 
 server_record record_of(const gossip::member& one) {
+  constexpr int hexadecimal = 16;
   server_record made;
   made.id = tag(one, "id");
   made.name = one.name;
@@ -40,6 +42,9 @@ server_record record_of(const gossip::member& one) {
   made.expect = std::strtoull(tag(one, "expect").c_str(), nullptr, 10);
   made.takes_agent_tokens =
       token_mode_of(one) != gossip::token_mode::unsupported;
+  const auto key = tag(one, generation_tag);
+  std::from_chars(key.data(), key.data() + key.size(), made.generation_key,
+                  hexadecimal);
   return made;
 }
 

@@ -8,6 +8,9 @@
 
 namespace praetor::actors {
 
+/// See `server_record::generation_key`.
+inline constexpr const char* generation_tag = "gen";
+
 /// An enrolled client agent publishes its `http::membership_proof`.
 inline constexpr const char* host_proof_tag = "host_proof";
 /// Added locally to a member whose role `server_roles` has replaced.

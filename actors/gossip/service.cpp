@@ -1,6 +1,7 @@
 #include "actors/gossip/service.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
@@ -459,8 +460,7 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->wanted.give_up = on_failure;
   if (file_)
     parts->remembered = recall(*file_, config);
-  if (file_ && !config.server)
-    persist_own_cluster(*parts, config.data_dir + "/serf");
+  watch_for_recovery(*parts, core, config.data_dir, make_own_disk());
   spawn_recorder(system, lan, file_, config.node_name, recorder);
   keeper = io::spawn_main(system, reconciler_loop, member_reconciler,
                           std::move(parts));

@@ -23,6 +23,19 @@ inline constexpr job_kind data_dir_job{
     .grace = {},
     .expiry = std::chrono::minutes(5)};
 
+inline constexpr job_kind waiting_hosts_job{
+    .name = "waiting-hosts",
+    .problem =
+        "Hosts that are enrolled in another cluster wait for its servers",
+    .advice = "They can neither write nor register. If these servers replace "
+              "lost ones, restore a backup: praetor snapshot restore FILE. "
+              "Otherwise, or if that is done, run 'praetor cluster join' on "
+              "those hosts with a token of this cluster, or stop their agents.",
+    .level = health::severity::error,
+    .grace = std::chrono::seconds(10),
+    .expiry = std::chrono::seconds(30),
+    .must_recur = true};
+
 inline constexpr job_kind leader_write_job{
     .name = "leader-tasks",
     .problem = "The leader fails to commit its own changes",

@@ -38,6 +38,13 @@ struct hashed_token {
 
 enum class server_tag : std::uint32_t {};
 
+/// The generation that a client agent uses; see `generation_id::key`. Servers
+/// of other datacenters ignore it.
+struct expected_generation {
+  server_tag datacenter{}; // the tag of a server without a name
+  std::uint64_t key = 0;
+};
+
 struct request_terms {
   /// The highest log index that the sender's responses have come from.
   std::optional<modify_index> min_index = {};
@@ -50,6 +57,8 @@ struct request_terms {
   std::uint64_t held_body = 0; // the `body_tag` of the sender's copy
   std::string service = {};    // that a DNS query is about
   std::shared_ptr<const hashed_token> hashed = {};
+  /// Also applies to a server with another name, which may be a replacement.
+  std::optional<expected_generation> generation = {};
 };
 
 /// All indexes are those of the Raft log.

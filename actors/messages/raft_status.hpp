@@ -4,10 +4,12 @@
 // contact. Any thread can read it.
 //
 // Writer: `raft_peer`. On a follower, `leader_client` calls `set_caught_up` and
-// `set_relayed_index`. A client agent has no Raft peer; its `server_client`
-// sets the server addresses, and the last contact with a current server.
+// `set_relayed_index`. `member_reconciler` reports other generations. A client
+// agent has no Raft peer; its `server_client` sets the server addresses, and
+// the last contact with a current server.
 
 #include "actors/base/shared_cell.hpp"
+#include "actors/messages/server_list.hpp"
 #include "protocol/base/ids.hpp"
 #include "protocol/base/time.hpp"
 
@@ -73,6 +75,33 @@ public:
   /// True once any leader has been known. Until then the state may be empty.
   bool had_leader() const {
     return had_leader_.load(std::memory_order_acquire);
+  }
+
+  /// The generation of the log, which is final once that has an entry.
+  void set_generation(std::uint64_t generation) {
+    generation_.store(generation, std::memory_order_relaxed);
+    has_log_.store(true, std::memory_order_release);
+  }
+  std::optional<std::uint64_t> generation() const {
+    if (!has_log_.load(std::memory_order_acquire))
+      return std::nullopt;
+    return generation_.load(std::memory_order_relaxed);
+  }
+
+  /// A server that a later generation has superseded takes no part in Raft, and
+  /// serves no data.
+  void set_superseded(bool is_superseded) { is_superseded_ = is_superseded; }
+  bool is_superseded() const {
+    return is_superseded_.load(std::memory_order_relaxed);
+  }
+
+  /// The live servers in the gossip pool that have another log.
+  void set_foreign_servers(server_list servers) {
+    foreign_servers_.store(
+        std::make_shared<const server_list>(std::move(servers)));
+  }
+  std::shared_ptr<const server_list> foreign_servers() const {
+    return foreign_servers_.load();
   }
 
   /// Records that the local state has reached a commit index reported by the
@@ -187,6 +216,11 @@ private:
   std::atomic<bool> is_leader_{false};
   std::atomic<bool> had_leader_{false};
   std::atomic<bool> caught_up_{false};
+  std::atomic<bool> has_log_{false};
+  std::atomic<std::uint64_t> generation_{0};
+  std::atomic<bool> is_superseded_{false};
+  shared_cell<server_list> foreign_servers_{
+      std::make_shared<const server_list>()};
   modify_index recovered_index_ = 0;
   std::atomic<modify_index> relayed_index_{0};
   std::atomic<span::rep> lease_end_{no_lease};

@@ -15,6 +15,9 @@ namespace praetor::actors {
 /// refused.
 inline constexpr std::size_t server_list_max = 256;
 
+/// The `generation_key` of a server that has stopped for a later generation.
+inline constexpr std::uint64_t superseded_key = UINT64_MAX;
+
 /// One server's record of itself.
 struct server_record {
   node_id id;
@@ -32,13 +35,16 @@ struct server_record {
   /// Whether its release accepts tokens with an agent's own requests. Taken
   /// from gossip, and not sent between servers.
   bool takes_agent_tokens = false;
+  /// The `generation_id::key` that its gossip tag claims, or 0. It is only a
+  /// hint, and is not sent between servers either.
+  std::uint64_t generation_key = 0;
   friend bool operator==(const server_record&, const server_record&) = default;
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, server_record& x) {
   auto& [id, name, datacenter, address, lan_address, expect, has_history,
-         version, takes_agent_tokens] = x;
+         version, takes_agent_tokens, generation_key] = x;
   return f(id, name, datacenter, address, lan_address, expect, has_history,
            version);
 }

@@ -56,7 +56,7 @@ struct shared_state {
   /// older than any that this server has served. A server must catch up first.
   /// Without a leader, it is enough to have applied the whole recovered log.
   bool can_serve_stale_reads() const {
-    if (raft.relayed_index() > 0)
+    if (raft.relayed_index() > 0 || raft.is_superseded())
       return false;
     return raft.has_caught_up() ||
            (!raft.current_leadership()->leader_known &&
@@ -77,7 +77,8 @@ struct shared_state {
   /// apply the same commands, so a short backlog does not count.
   bool is_current(instant now) const {
     return raft.is_current(now - std::min(raft.apply_lag(), replica_grace)) &&
-           !is_lagging_follower() && !shutdown.is_draining();
+           !is_lagging_follower() && !shutdown.is_draining() &&
+           !raft.is_superseded();
   }
 };
 

@@ -9,7 +9,9 @@
 #include "actors/gossip/federation/tunnel.hpp"
 #include "actors/leader/acl_copier.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
+#include "actors/messages/common_jobs.hpp"
 #include "actors/raft/bootstrapper.hpp"
+#include "actors/raft/generation.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/raft/link_tester.hpp"
 #include "actors/raft/peer.hpp"
@@ -120,8 +122,19 @@ make_carrier(caf::actor_system& system, io::loop& on,
   chosen.seed = random_seed();
   chosen.tls = std::move(tls);
   chosen.on_accept = std::move(on_accept);
-  chosen.for_servers = {raft_name,       sessions_name,     bootstrapper_name,
-                        acl_copier_name, quota_source_name, link_tester_name};
+  if (config.tls.enrollment.is_applied)
+    chosen.on_unknown_ca = [] {
+      process_jobs().fail(waiting_hosts_job,
+                          "they reject this cluster's CA; the server's log has "
+                          "their addresses");
+    };
+  chosen.for_servers = {raft_name,
+                        sessions_name,
+                        bootstrapper_name,
+                        acl_copier_name,
+                        quota_source_name,
+                        link_tester_name,
+                        generation_source_name};
   chosen.for_proven_servers = {gossip_tunnel_name, gateway_locator_name};
   chosen.for_strangers = {auto_config_server_name, enrollment_server_name};
   // With auto_config alone, the signer only renews certificates.

@@ -58,8 +58,8 @@ void node_services::spawn_client(const node_environment& environment) {
         store_, environment.open_disk(), config.data_dir,
         environment.read_host_time);
     const bool was_discarded = !last_answers->load();
-    outlives_servers = config.outage.serve_stale &&
-                       (was_discarded || store_->history().applied > 0);
+    outlives_servers =
+        config.outage.serve_stale && (was_discarded || store_->cluster().key());
     made->writer = spawn_answer_writer(system, last_answers);
   }
   core.cluster = io::spawn_main(system, environment.core_loop.loop,

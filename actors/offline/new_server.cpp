@@ -1,6 +1,6 @@
 #include "actors/offline/new_server.hpp"
 
-#include "protocol/raft/configuration.hpp"
+#include "protocol/raft/generation.hpp"
 #include "storage/disk/hard_state.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_state.hpp"
@@ -53,7 +53,13 @@ status write_server(const beginning& with, const node_id& id,
   auto saved = storage::hard_state_files::open(disk, folder);
   if (!saved)
     return saved.failure();
-  return saved->files.save({with.current, {}});
+  if (!with.parent)
+    return saved->files.save({with.current, {}});
+  return saved->files.void_members(with.current,
+                                   {{with.current.value + 1},
+                                    {},
+                                    raft::child_generation(*with.parent, alone),
+                                    with.parent});
 }
 
 } // namespace praetor::actors

@@ -23,6 +23,8 @@ struct beginning {
   log_index last;
   term last_term;
   term current;
+  /// The generation that the server recovers; none for data of Consul.
+  std::optional<std::uint64_t> parent = {};
 };
 
 /// Writes the folder `raft` of a server that is the only one with a vote.

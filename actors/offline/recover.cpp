@@ -8,6 +8,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/offline/new_server.hpp"
 #include "actors/offline/survivor.hpp"
+#include "actors/raft/generation.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "protocol/base/wall_time.hpp"
 
@@ -29,6 +30,7 @@ enum class step_kind : unsigned char {
   name_servers, // raft/peers.json says who the servers are from now on
   begin_anew,   // as the only server, with the state that could be read
   join_anew,    // as a new server, without a past
+  rejoin,       // the same, although its data is intact
 };
 
 struct step {
@@ -50,7 +52,9 @@ std::string place_of(const survivor& one) {
 std::string describe(const survivor& one) {
   auto out = one.directory + ":\n  server " + one.id +
              ", last entry: " + place_of(one) +
-             "\n  state: " + contents_of(one.state) + "\n";
+             "\n  state: " + contents_of(one.state) +
+             "\n  generation: " + model::format_identifier(one.generation) +
+             (one.is_superseded ? ", superseded by a recovery\n" : "\n");
   for (auto& why : one.damage)
     out += "  damaged: " + why + "\n";
   for (auto& cause : one.history_damage)
@@ -91,6 +95,44 @@ plan plan_joining(const std::vector<survivor>& all) {
   return made;
 }
 
+plan plan_rejoining(const std::vector<survivor>& all) {
+  plan made;
+  for (const auto& one : all) {
+    made.steps.push_back({step_kind::rejoin, &one});
+    made.text += one.directory +
+                 " will rejoin as a new server, and get all data from the "
+                 "running servers; its raft directory will be renamed to "
+                 "raft.former.\n";
+  }
+  made.text += "Writes that only these directories have will not be in the "
+               "cluster.\n";
+  return made;
+}
+
+model::generation_id generation_of(const survivor& one) {
+  return {one.state.identity ? one.state.identity->id.cluster : 0,
+          one.generation};
+}
+
+// Either would make the operator believe that the cluster is whole again.
+std::string obstacle_to_recovery(const std::vector<survivor>& all) {
+  for (const auto& one : all) {
+    if (one.is_superseded)
+      return one.directory +
+             " has stopped serving, because another server was recovered. To "
+             "join that server, rerun with -rejoin. To keep this data instead, "
+             "stop that server, and delete " +
+             one.directory + "/raft/" + superseded_file_name;
+    for (const auto& other : all)
+      if (one.damage.empty() && other.damage.empty() &&
+          !generation_of(one).matches(generation_of(other)))
+        return one.directory + " and " + other.directory +
+               " belong to different clusters or generations. Recover the one "
+               "whose data you want, and use -rejoin for the other";
+  }
+  return {};
+}
+
 plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
   plan made;
   auto& newest = *std::max_element(all.begin(), all.end(), is_older);
@@ -122,8 +164,11 @@ plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
   made.text +=
       "If the missing servers can still be started, start them instead. "
       "If a majority of the servers is still running, cancel and rerun with "
-      "-others-run.\nNever restart a missing server with its old data: empty "
-      "its data directory first, so that it joins as a new server.\n";
+      "-others-run.\nThis begins a new generation of the cluster. A missing "
+      "server that returns stops serving when it meets a recovered one.\n";
+  if (newest.generation == 0 && !newest.state.identity)
+    made.text += "It also ends the rollback: release 0.6.0 cannot start on "
+                 "recovered data, or join the recovered cluster.\n";
   std::sort(made.servers.begin(), made.servers.end());
   return made;
 }
@@ -145,23 +190,16 @@ plan make_plan(const std::vector<survivor>& all, bool others_run) {
 // -----------------------------------------------------------
 
 // Nothing is deleted: an expert may still find something in it.
-status set_aside(const std::string& directory) {
+status set_aside(const std::string& directory, const std::string& suffix) {
   auto from = directory + "/raft";
-  auto to = from + ".damaged";
+  auto to = from + suffix;
   std::error_code ignored;
   for (int i = 2; std::filesystem::exists(to, ignored); ++i)
-    to = from + ".damaged-" + std::to_string(i);
+    to = from + suffix + "-" + std::to_string(i);
   storage::posix_disk disk;
   if (auto ok = disk.rename(from, to); !ok)
     return ok;
   return disk.sync_directory(directory);
-}
-
-std::string peers_text(const std::vector<node_id>& servers) {
-  std::string out = "[";
-  for (auto& id : servers)
-    out += (out.size() > 1 ? ",\n {\"id\": \"" : "{\"id\": \"") + id + "\"}";
-  return out + "]\n";
 }
 
 status carry_out(const step& one, const plan& whole) {
@@ -170,14 +208,17 @@ status carry_out(const step& one, const plan& whole) {
   auto raft = where.directory + "/raft";
   if (one.what == step_kind::name_servers)
     return storage::replace_file(disk, raft, peers_file_name,
-                                 peers_text(whole.servers));
+                                 format_peers(whole.servers));
   auto ttl_clock = disk.read_all(raft + "/ttl_clock", record_bytes_max);
-  if (auto ok = set_aside(where.directory); !ok)
+  if (auto ok =
+          set_aside(where.directory,
+                    one.what == step_kind::rejoin ? ".former" : ".damaged");
+      !ok)
     return ok;
   if (one.what == step_kind::begin_anew) {
-    auto ok =
-        write_server({where.state, where.last, where.last_term, where.current},
-                     where.id, raft);
+    auto ok = write_server({where.state, where.last, where.last_term,
+                            where.current, where.generation},
+                           where.id, raft);
     // The ends of the recovered keys and sessions go by that clock.
     return ok && ttl_clock
                ? storage::replace_file(disk, raft, "ttl_clock", *ttl_clock)
@@ -220,7 +261,10 @@ int recover_servers(const recovery& what, const streams& to) {
     text += describe(*one);
     all.push_back(*std::move(one));
   }
-  auto chosen = make_plan(all, what.others_run);
+  if (auto why = what.rejoins ? "" : obstacle_to_recovery(all); !why.empty())
+    return refuse_recovery(to, why);
+  auto chosen =
+      what.rejoins ? plan_rejoining(all) : make_plan(all, what.others_run);
   text += "\n" + chosen.text;
   to.out << text << std::flush;
   if (chosen.steps.empty())

@@ -1,6 +1,7 @@
 #include "actors/offline/survivor.hpp"
 
 #include "actors/config/host_node_id.hpp"
+#include "actors/raft/generation.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "protocol/base/bytes.hpp"
 #include "storage/disk/hard_state.hpp"
@@ -115,12 +116,13 @@ read_snapshot(memory_disk& on, const std::string& directory,
 
 result<survivor> read_survivor(const std::string& directory) {
   std::error_code ignored;
-  if (std::filesystem::exists(directory + "/raft.damaged", ignored) &&
-      !std::filesystem::exists(directory + "/raft", ignored))
-    return fail(errc::not_found,
-                directory +
-                    " has no Raft data, because a recovery has moved it to "
-                    "raft.damaged; start the server if the others are running");
+  for (const auto* name : {"raft.damaged", "raft.former"})
+    if (std::filesystem::exists(directory + "/" + name, ignored) &&
+        !std::filesystem::exists(directory + "/raft", ignored))
+      return fail(errc::not_found,
+                  directory +
+                      " has no Raft data, because a recovery has moved it to " +
+                      name + "; start the server if the others are running");
   if (!std::filesystem::exists(directory + "/raft/hard_state.0", ignored) ||
       !std::filesystem::exists(directory + "/lock", ignored))
     return fail(errc::not_found,
@@ -148,10 +150,13 @@ result<survivor> peek_survivor(const std::string& directory) {
   for (auto* part : {"", "/log", "/snapshots", "/history"})
     if (auto ok = copy_files(raft + part, copy); !ok)
       return ok.failure();
-  if (auto saved = storage::hard_state_files::open(copy, raft))
+  auto saved = storage::hard_state_files::open(copy, raft);
+  if (saved)
     out.current = saved->state.current;
   else
     out.damage.push_back(saved.failure().text);
+  auto voter = load_superseded(copy, directory);
+  out.is_superseded = !voter || !voter->empty();
   auto wal = open_log(copy, raft + "/log", out.damage);
   if (!wal)
     return wal.failure();
@@ -168,23 +173,26 @@ result<survivor> peek_survivor(const std::string& directory) {
   auto& about = snapshot->meta;
   if (reach.last.value == 0)
     wal->entries.clear();
+  if (saved)
+    void_members(wal->entries, saved->files.members_void_upto());
   auto log = raft::log::recover(about.index, about.in_term, wal->entries);
   if (!log)
     return log.failure();
   out.state = std::move(snapshot->state);
   apply_log(out.state, *log, log->last_index());
   out.history_damage = *history_damage;
+  if (saved)
+    out.generation = saved->state.generation;
+  else if (out.state.identity)
+    out.generation = out.state.identity->id.generation;
   out.last = log->last_index();
   if (out.last.value == 0 && out.damage.empty())
     return fail(errc::not_found, directory + " contains no Raft data");
   out.last_term = log->last_term();
   out.current = std::max(out.current, out.last_term);
   auto members = raft::decode_configuration(about.servers);
-  for (auto& one : wal->entries)
-    if (one.kind == raft::entry_kind::configuration && one.index > about.index)
-      members = raft::decode_configuration(one.bytes());
-  if (members)
-    out.members = *std::move(members);
+  out.members =
+      latest_members(members ? *members : raft::configuration(), *log);
   return out;
 }
 

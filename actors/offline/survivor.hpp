@@ -28,6 +28,8 @@ struct survivor {
   log_index last;
   term last_term;
   term current;
+  std::uint64_t generation = 0;
+  bool is_superseded = false;
   /// The cluster's servers as of the last entry.
   raft::configuration members;
 };

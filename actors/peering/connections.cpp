@@ -3,6 +3,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/peering/manager.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/model/cluster_identity.hpp"
 #include "storage/state/peering/addresses.hpp"
 
 #include <bit>
@@ -13,6 +14,14 @@ namespace {
 // A further connection evicts the oldest, so idle ones cannot lock peers out.
 constexpr std::ptrdiff_t unauthenticated_peers_max = 128;
 constexpr std::size_t goodbye_reason_bytes_max = 512;
+
+std::uint64_t generation_to_declare(const storage::state& state) {
+  const auto& identity = state.identity;
+  return identity && !(identity->recovered_from.empty() &&
+                       identity->restored_from.empty())
+             ? identity->id.key()
+             : 0;
+}
 
 } // namespace
 
@@ -61,7 +70,8 @@ peering_manager::dial(peer& remote, const model::peering& record,
   auto id = add_connection(
       token_secret.empty() ? phase::dialed : phase::exchanging, remote.name);
   auto greeting = peering::encode_frame(peering::hello{
-      record.peer_id, record.secrets.active, token_secret, config_.datacenter});
+      record.peer_id, record.secrets.active, token_secret, config_.datacenter,
+      remote.omits_generation ? 0 : generation_to_declare(*newest())});
   connections_.at(id).secret = record.secrets.active;
   io_.dial(id, addresses[remote.failures % addresses.size()], record, greeting);
   return id;
@@ -144,7 +154,17 @@ void peering_manager::admit(connection_id id, peer& remote,
               remote.name, record.failure().text);
     return close_with(id, peering::goodbye{record.failure().text, true});
   }
+  if (peering::is_takeover(*stored, greeting) &&
+      (remote.link != 0 ||
+       io_.now() < std::max(remote.disconnected_at, leader_since_) +
+                       peering::takeover_wait))
+    return close_with(
+        id, peering::goodbye{"another cluster with the same secret is "
+                             "connected, or was a moment ago; a restored or "
+                             "recovered one takes over once that has stopped"});
   bool is_exchange = !greeting.token_secret.empty();
+  if (!is_exchange && shared_.gossip.allows(model::feature_id::release_0_7))
+    record->dialer_generation = greeting.generation;
   put(remote, *record, [=, this, &remote](const status& written) {
     if (!written)
       return close_with(id, peering::goodbye{written.failure().text});
@@ -166,6 +186,8 @@ void peering_manager::on_goodbye(connection_id id,
                                  const peering::goodbye& farewell) {
   auto& link = connections_.at(id);
   auto reason = printable(farewell.reason.substr(0, goodbye_reason_bytes_max));
+  if (!link.peer_name.empty() && peering::is_unreadable_hello(farewell))
+    peer_named(link.peer_name).omits_generation = true;
   if (farewell.is_deleted && (link.stream || link.step == phase::dialed))
     enqueue(link.peer_name, [this, ended = link.secret](peer& remote) {
       auto record = record_of(remote);
@@ -202,6 +224,7 @@ void peering_manager::detach(connection_id id, const error& cause) {
       finish_establishment(remote, cause);
   } else if (remote.link == id) {
     remote.link = 0;
+    remote.disconnected_at = io_.now();
     remote.status.is_connected = false;
     remote.status.last_error = cause.text;
     log::write(std::has_single_bit(++remote.failures) ? log::level::warn

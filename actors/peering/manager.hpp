@@ -113,6 +113,8 @@ private:
     http::peering_stream_status status;
     std::size_t failures = 0; // since the stream was last in sync
     instant next_dial;
+    instant disconnected_at;
+    bool omits_generation = false; // because the acceptor cannot read it
     instant next_write; // of the observed state, after a failed write
   };
 

@@ -34,7 +34,9 @@ void exchange_server_lists(bootstrapper_ptr self, const std::string& address) {
 
 bool is_newer(const bootstrapper_state& state, const server_record& one) {
   auto found = state.known.find(one.id);
-  return found == state.known.end() || one.version > found->second.version;
+  return found == state.known.end() || one.version > found->second.version ||
+         (state.seen && one.address == state.seen->at(one.id) &&
+          one.address != found->second.address);
 }
 
 // Whether to accept that server's record. Logs what an operator should mend.
@@ -42,6 +44,13 @@ bool is_welcome(const bootstrapper_state& state, const server_record& one) {
   if (one.id.empty() || one.id == state.own.id || one.address.empty())
     return false;
   if (state.seen && !state.seen->contains(one.id))
+    return false;
+  // A copy of a server's data directory has its ID and a later version, but
+  // must not take its place.
+  if (auto known = state.known.find(one.id);
+      state.seen && known != state.known.end() &&
+      known->second.address == state.seen->at(one.id) &&
+      known->second.address != one.address)
     return false;
   if (one.datacenter != state.own.datacenter) {
     log::warn("agent.join: ignoring server {}: it is in datacenter {}, not {}",

@@ -9,6 +9,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/log_writer.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/raft/generation.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -93,7 +94,9 @@ void on_report(raft_peer_ptr self, const raft::report& news) {
   if (news.now == raft::role::leader) {
     log::info("agent.raft: election won: term={}", news.in_term.value);
     state.won = news.in_term;
-    tick_soon(self); // its heartbeats cannot wait
+    tick_soon(self);            // its heartbeats cannot wait
+    if (note_generation(state)) // before any write of a client
+      flush_soon(self);
     return;
   }
   if (std::exchange(state.leads, false))
@@ -271,6 +274,8 @@ caf::typed_response_promise<read_index_reply> read(raft_peer_ptr self,
 template <class Message>
 void on_message(raft_peer_ptr self, Message& message) {
   auto& state = self->state;
+  if (!state.core->admits(message.to, raft::take_generation(message.to)))
+    return;
   auto now = state.time->now();
   if constexpr (std::is_same_v<Message, raft::append_entries>)
     note_append(state, message, now);
@@ -353,15 +358,14 @@ void deliver(raft_peer_ptr self, raft::message&& message) {
     return; // Raft takes any message for lost
   std::visit(
       [&](auto& one) {
-        using kind = std::decay_t<decltype(one)>;
-        if constexpr (std::is_same_v<kind, raft::install_snapshot>) {
+        constexpr bool is_snapshot =
+            std::is_same_v<decltype(one), raft::install_snapshot&>;
+        if constexpr (is_snapshot)
           if (one.bytes.empty())
-            send_piece(self, one);
-          else
-            self->send(found->second.bulk, std::move(one));
-        } else {
-          self->send(found->second.control, std::move(one));
-        }
+            return send_piece(self, one);
+        raft::append_generation(one.to, self->state.core->generation());
+        self->send(is_snapshot ? found->second.bulk : found->second.control,
+                   std::move(one));
       },
       message);
 }
@@ -404,6 +408,7 @@ void stop_on(raft_peer_ptr self, const char* who, const caf::error& why) {
 void perform(raft_peer_ptr self) {
   auto& state = self->state;
   auto out = state.core->take_output();
+  publish_generation(state);
   // Readers know of every commit before anybody else hears of it.
   state.readers->raft.set_lease(state.core->lease_end(),
                                 state.core->commit_index());
@@ -436,6 +441,7 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
   // The log in memory begins where the snapshot ends, or a little before.
   state.snapshot_index = state.core->newest_snapshot().last.index;
   state.recorded_commit = state.core->commit_index();
+  announce(self);
   self->send(self, at::tick::value);
   // CAF tries the handlers one after the other: the frequent ones come first.
   return {

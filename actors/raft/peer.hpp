@@ -107,6 +107,9 @@ struct raft_peer_parts {
   /// Tells when entries are proposed, for the journal; none: there is no
   /// journal.
   std::function<wall_ns()> wall;
+  /// None: the log stays generation zero, and gets no cluster ID.
+  std::function<wall_ns()> time_of_day;
+  prng chance{1};
   std::shared_ptr<metrics_registry> measured =
       std::make_shared<metrics_registry>();
   std::unique_ptr<raft_telemetry> telemetry; // may be null
@@ -214,7 +217,8 @@ struct raft_peer_state : raft_peer_parts {
   log_index roster_noted; // the newest entry by which we told the journal
   /// The journal's roster, if it was found to be the present one.
   std::shared_ptr<const model::roster> roster_seen;
-  term journal_ended; // the term in which we did that last
+  term journal_ended;    // the term in which we did that last
+  term generation_noted; // the same for `note_generation`
 
   // -- the storage quota
   storage::quota_ledger ledger;
@@ -362,6 +366,15 @@ caf::typed_response_promise<error>
 change_members(raft_peer_ptr self, const raft::membership_change& wanted);
 /// Answers who waits for changes that are committed, or may never be.
 void answer_changers(raft_peer_ptr self);
+
+// -- peer_generation.cpp
+
+/// A leader commits its generation and the cluster's ID, if the state lacks
+/// them. Returns whether it has proposed something.
+bool note_generation(raft_peer_state& state);
+/// The generation with which this server may bootstrap a cluster.
+std::uint64_t draw_generation(raft_peer_state& state);
+void publish_generation(raft_peer_state& state);
 
 // -- peer_roster.cpp
 

@@ -72,7 +72,8 @@ std::string names_of(const raft_peer_state& state,
 } // namespace
 
 error bootstrap(raft_peer_ptr self, const std::vector<node_id>& voters) {
-  auto ok = self->state.core->bootstrap({voters, {}});
+  auto ok =
+      self->state.core->bootstrap({voters, {}}, draw_generation(self->state));
   perform(self);
   tick_soon(self); // it stands for election at once
   return ok ? error{errc::ok, {}} : ok.failure();
@@ -151,7 +152,8 @@ void watch_disk(raft_peer_ptr self) {
 void warn_without_leader(raft_peer_ptr self) {
   auto& state = self->state;
   auto& core = *state.core;
-  if (!core.leader().empty() || !core.may_stand()) {
+  if (!core.leader().empty() || !core.may_stand() ||
+      state.readers->raft.is_superseded()) {
     state.leaderless_since.reset();
     return;
   }

@@ -56,7 +56,9 @@ void tick(raft_peer_ptr self) {
     return tick_after(self, state.core->is_leader()
                                 ? span{}
                                 : time_after_standstill(*state.core));
+  state.core->set_halted(state.readers->raft.is_superseded());
   state.core->tick(now);
+  note_generation(state);
   note_roster(self);
   perform(self);
   expire_undecided(self);

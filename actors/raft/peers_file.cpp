@@ -35,9 +35,9 @@ list of servers. If the lost servers can still be started, start them instead.
 
 3. Start the servers. Each one applies the file, logs that, and deletes it.
 
-Writes that only the lost servers had received are lost. Never restart a lost
-server with its old data: empty its data directory, so that it joins as a new
-server.
+Writes that only the lost servers had received are lost. The remaining servers
+begin a new generation of the cluster. A lost server that returns stops serving
+when it meets one of them, and 'praetor doctor' then says how to add it again.
 )";
 
 namespace {
@@ -119,6 +119,13 @@ result<raft::configuration> parse_peers(std::string_view text,
   return made;
 }
 
+std::string format_peers(const std::vector<node_id>& servers) {
+  std::string out = "[";
+  for (auto& id : servers)
+    out += (out.size() > 1 ? ",\n {\"id\": \"" : "{\"id\": \"") + id + "\"}";
+  return out + "]\n";
+}
+
 void apply_log(storage::state& to, const raft::log& log, log_index upto) {
   for (auto i = log_index{to.applied}.next(); i <= upto; i = i.next()) {
     auto& one = log.at(i);
@@ -143,6 +150,15 @@ server_addresses find_servers(const storage::state& state,
       found[host_and_port(entry.node->address, one->port)] = entry.node->id;
   }
   return found;
+}
+
+raft::configuration latest_members(const raft::configuration& of_snapshot,
+                                   const raft::log& log) {
+  for (auto i = log.last_index(); i > log.base_index(); --i.value)
+    if (log.at(i).kind == raft::entry_kind::configuration)
+      if (auto members = raft::decode_configuration(log.at(i).bytes()))
+        return *std::move(members);
+  return of_snapshot;
 }
 
 void void_members(std::vector<raft::entry>& entries, term upto) {

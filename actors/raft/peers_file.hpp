@@ -37,6 +37,9 @@ using server_addresses = std::map<std::string, node_id>;
 result<raft::configuration> parse_peers(std::string_view text,
                                         const server_addresses& known);
 
+/// A file that names these voters.
+std::string format_peers(const std::vector<node_id>& servers);
+
 /// Applies the entries after the state up to that one, committed or not.
 void apply_log(storage::state& to, const raft::log& log, log_index upto);
 
@@ -44,6 +47,10 @@ void apply_log(storage::state& to, const raft::log& log, log_index upto);
 /// or not.
 server_addresses find_servers(const storage::state& state,
                               const raft::log& log);
+
+/// The last configuration of the log, or else that of the snapshot before it.
+raft::configuration latest_members(const raft::configuration& of_snapshot,
+                                   const raft::log& log);
 
 /// Turns configurations up to that term into no-ops. Index and term stay, by
 /// which servers compare their logs.

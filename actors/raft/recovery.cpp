@@ -6,6 +6,7 @@
 #include "actors/base/random.hpp"
 #include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/raft/generation.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "storage/disk/commit_file.hpp"
 #include "storage/disk/memory_disk.hpp"
@@ -219,6 +220,22 @@ status read_files(const std::string& directory, recovery_means& means,
   return {};
 }
 
+// The file may be applied twice, after a crash or by configuration management,
+// and may be corrected before the first election. Neither must separate this
+// server from the other survivors.
+std::uint64_t parent_for(const raft::configuration& members,
+                         const recovered_server& made, const from_disk& found) {
+  const auto& [current, vote, generation, parent] = found.state;
+  if (!parent || !made.superseded_by.empty())
+    return generation;
+  const bool had_leader =
+      found.log.last_term() > made.files->state->members_void_upto();
+  const bool is_repetition =
+      raft::child_generation(*parent, members) == generation &&
+      latest_members(found.members, found.log) == members;
+  return had_leader && !is_repetition ? generation : *parent;
+}
+
 // An operator says who the servers are, as most of the old ones are lost.
 status take_peers(const agent_config& config, const node_id& self,
                   const std::string& text, recovered_server& made,
@@ -234,18 +251,46 @@ status take_peers(const agent_config& config, const node_id& self,
   if (!members->has(self))
     return fail(errc::bad_input,
                 "this server is not listed in the file; its ID is " + self);
+  const auto parent = parent_for(*members, made, found);
   if (auto ok =
           replace_members(*members, *made.snapshots, made.state, found.log);
       !ok)
     return ok;
   auto before = found.state.current;
-  found.state = {{before.value + terms_left_out}, {}};
+  found.state = {{before.value + terms_left_out},
+                 {},
+                 raft::child_generation(parent, *members),
+                 parent};
   if (auto ok = made.files->state->void_members(before, found.state); !ok)
     return ok;
+  if (!std::exchange(made.superseded_by, {}).empty())
+    if (auto ok = save_superseded(*made.files->disk, config.data_dir, {}); !ok)
+      return ok;
   log::warn("agent.raft: replaced the Raft configuration with raft/peers.json: "
-            "voters={} non_voters={}",
-            members->voters.size(), members->nonvoters.size());
+            "voters={} non_voters={} generation={}",
+            members->voters.size(), members->nonvoters.size(),
+            model::format_identifier(found.state.generation));
   found.members = *std::move(members);
+  return {};
+}
+
+status read_directory(const agent_config& config, const node_id& self,
+                      recovery_means& means, recovered_server& made,
+                      from_disk& found) {
+  if (auto ok = read_files(config.data_dir + "/raft", means, made, found);
+      !ok) {
+    auto failure = ok.failure();
+    if (failure.code == errc::corrupt)
+      failure.text += "; to repair the directory, see 'praetor recover -h'";
+    return failure;
+  }
+  auto voter = load_superseded(*made.files->disk, config.data_dir);
+  if (!voter)
+    return voter.failure();
+  made.superseded_by = *std::move(voter);
+  if (means.peers)
+    if (auto ok = take_peers(config, self, *means.peers, made, found); !ok)
+      return named(config.data_dir + "/raft/" + peers_file_name, ok.failure());
   return {};
 }
 
@@ -302,21 +347,16 @@ result<recovered_server> recover(const agent_config& config,
   made.state = std::make_shared<const storage::state>();
   made.rules = snapshot_rules_of(config);
   from_disk found;
+  made.chance = prng(~means.seed);
   if (config.dev_mode) {
     made.snapshots = std::make_shared<snapshot_files>(
         snapshot_files{std::make_unique<storage::memory_disk>(), "raft"});
     made.rules = dev_snapshot_rules;
-  } else if (auto ok =
-                 read_files(config.data_dir + "/raft", means, made, found);
+    found.state.generation = made.chance.next() | 1U;
+  } else if (auto ok = read_directory(config, node_id, means, made, found);
              !ok) {
-    auto failure = ok.failure();
-    if (failure.code == errc::corrupt)
-      failure.text += "; to repair the directory, see 'praetor recover -h'";
-    return failure;
+    return ok.failure();
   }
-  if (means.peers)
-    if (auto ok = take_peers(config, node_id, *means.peers, made, found); !ok)
-      return named(config.data_dir + "/raft/" + peers_file_name, ok.failure());
   auto settings = make_settings(config, node_id);
   if (!config.dev_mode)
     settings.trailing_entries = made.rules.trailing;
@@ -341,8 +381,11 @@ result<recovered_server> recover(const agent_config& config,
   if (made.files)
     restore_commit_index(*made.files, *made.core);
   if (!config.dev_mode && !made.has_history && begins_alone(config))
-    if (auto ok = made.core->bootstrap({{node_id}, {}}); !ok)
+    if (auto ok =
+            made.core->bootstrap({{node_id}, {}}, made.chance.next() | 1U);
+        !ok)
       return named("raft", ok.failure());
+  made.core->set_halted(!made.superseded_by.empty());
   return made;
 }
 

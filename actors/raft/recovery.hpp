@@ -26,6 +26,8 @@ struct recovered_server {
   std::unique_ptr<raft::core> core;
   std::size_t entries = 0;                   // recovered from the log
   bool has_history = false;                  // has a log, or has voted
+  node_id superseded_by;                     // see generation.hpp
+  prng chance{1};                            // for IDs and generations
   std::shared_ptr<snapshot_files> snapshots; // in memory in -dev
   snapshot_rules rules;
   /// As of the newest snapshot; empty and of index 0 without one. To be

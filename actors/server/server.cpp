@@ -61,6 +61,8 @@ void spawn_raft(server_parts& from, server& made) {
   parts->own_address = from.own_address;
   parts->own_name = from.own_name;
   parts->wall = from.wall;
+  parts->time_of_day = from.time_of_day;
+  parts->chance = from.recovered.chance;
   parts->measured = from.measured;
   if (from.collected) {
     parts->telemetry =
@@ -106,6 +108,27 @@ quota_source(io::pinned_ptr<quota_source_actor, quota_source_state>,
   return {[quota](at::read) { return quota; }};
 }
 
+void offer_to_servers(server_parts& parts, server& made, const node_id& self,
+                      span election_timeout) {
+  auto& system = *parts.system;
+  auto offer = [&](caf::atom_value name, const auto& handle) {
+    parts.carrier->offer(name, caf::actor_cast<caf::actor>(handle));
+  };
+  made.link_tester =
+      spawn_link_tester(system, parts.where,
+                        {self, election_timeout, made.raft, made.readers,
+                         parts.time, parts.carrier});
+  made.generation_source =
+      spawn_generation_source(system, parts.where, self, made.readers);
+  offer(raft_name, made.raft);
+  offer(sessions_name, made.sessions);
+  offer(link_tester_name, made.link_tester);
+  offer(generation_source_name, made.generation_source);
+  if (parts.storage_quota > 0)
+    offer(quota_source_name,
+          io::spawn_on(system, parts.where, quota_source, parts.storage_quota));
+}
+
 std::optional<state_update> without_locks(const state_update& update) {
   return state_update{update.state, update.changes, {}};
 }
@@ -124,6 +147,10 @@ server spawn_server(server_parts parts) {
   recovered.journal.set_bounds(parts.remembered);
   made.readers->state.publish(parts.disposer->share(std::move(recovered)));
   made.readers->raft.set_recovered_index(last.value);
+  if (last.value > 0)
+    made.readers->raft.set_generation(parts.recovered.core->generation());
+  made.superseded_by = parts.recovered.superseded_by;
+  made.readers->raft.set_superseded(!made.superseded_by.empty());
   made.readers->quota.own = parts.storage_quota;
   made.readers->quota.lowest = parts.storage_quota;
   made.readers->metrics = parts.collected;
@@ -152,21 +179,8 @@ server spawn_server(server_parts parts) {
             actor_cast<leadership_listener_actor>(made.sessions));
   anon_send(made.raft, at::subscribe::value,
             actor_cast<leadership_listener_actor>(made.cluster));
-  if (parts.carrier) {
-    parts.carrier->offer(raft_name, actor_cast<caf::actor>(made.raft));
-    parts.carrier->offer(sessions_name, actor_cast<caf::actor>(made.sessions));
-    made.link_tester =
-        spawn_link_tester(system, parts.where,
-                          {self, election_timeout, made.raft, made.readers,
-                           parts.time, parts.carrier});
-    parts.carrier->offer(link_tester_name,
-                         actor_cast<caf::actor>(made.link_tester));
-  }
-  if (parts.carrier && parts.storage_quota > 0)
-    parts.carrier->offer(
-        quota_source_name,
-        actor_cast<caf::actor>(io::spawn_on(system, parts.where, quota_source,
-                                            parts.storage_quota)));
+  if (parts.carrier)
+    offer_to_servers(parts, made, self, election_timeout);
   return made;
 }
 

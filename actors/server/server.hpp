@@ -6,6 +6,7 @@
 
 #include "actors/leader/coordinate_batcher.hpp"
 #include "actors/leader/session_expirer.hpp"
+#include "actors/raft/generation.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/raft/link_tester.hpp"
 #include "actors/raft/peer.hpp"
@@ -25,7 +26,9 @@ struct server {
   session_expirer_actor sessions;
   cluster_client_actor cluster;
   coordinate_batcher_actor coordinates;
-  link_tester_actor link_tester; // null without a carrier
+  link_tester_actor link_tester; // null without a carrier, like the next
+  generation_source_actor generation_source;
+  node_id superseded_by; // as of the start; see raft/generation.hpp
 };
 
 struct server_parts {

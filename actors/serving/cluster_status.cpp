@@ -21,10 +21,6 @@ std::string meta_value(const model::string_map& meta, const char* key) {
   return found == meta.end() ? std::string() : found->second;
 }
 
-bool is_foreign_server(const model::string_map& meta) {
-  return !meta_value(meta, storage::other_cluster_tag).empty();
-}
-
 http::server_status describe_server(const server_view& server,
                                     const storage::state& state) {
   http::server_status status;
@@ -42,7 +38,6 @@ http::server_status describe_server(const server_view& server,
   status.is_leader = server.leads;
   status.is_voter = server.votes;
   status.is_healthy = server.healthy;
-  status.is_foreign = is_foreign_server(status.meta);
   if (server.silent_for != span::max())
     status.since_last_contact = server.silent_for;
   status.stable_for = server.stable_for;
@@ -62,20 +57,25 @@ std::vector<http::server_status> describe_servers(const cluster_view& view,
   return servers;
 }
 
-http::cluster_health assess_cluster(cluster_view view,
-                                    const storage::state& state) {
-  for (auto& instance : storage::server_instances(state.catalog)) {
-    auto node = state.catalog.entry_of(instance).node;
-    if (!is_foreign_server(server_meta(state, node->id)))
+http::cluster_health assess_cluster(const cluster_view& view,
+                                    const storage::state& state,
+                                    const server_list& foreign) {
+  const auto quorum = tolerance_of(view);
+  auto servers = describe_servers(view, state);
+  for (const auto& server : foreign.servers) {
+    if (std::ranges::count(view.servers, server.id, &server_view::id) > 0)
       continue;
-    auto& foreign = view.servers.emplace_back();
-    foreign.id = node->id;
-    foreign.name = node->name;
-    foreign.address = host_and_port(node->address, instance->port);
-    foreign.silent_for = span::max();
+    auto status = describe_server({.id = server.id,
+                                   .name = server.name,
+                                   .address = server.address,
+                                   .silent_for = span::max()},
+                                  state);
+    status.is_foreign = true;
+    status.meta["other_cluster"] = "true";
+    servers.push_back(std::move(status));
   }
-  auto quorum = tolerance_of(view);
-  return {describe_servers(view, state), quorum.all_healthy, quorum.failures()};
+  return {std::move(servers), quorum.all_healthy && foreign.servers.empty(),
+          quorum.failures()};
 }
 
 http::backup_status describe_backups(const backup_report& report, wall_ns now) {

@@ -31,13 +31,10 @@ void show(const open_request& to, const serving_parts& with,
   to.answer(what, &source);
 }
 
-void answer_here(const open_request& to, const serving_parts& with,
-                 http::read_action&& asked) {
+void answer_from(const open_request& to, const serving_parts& with,
+                 http::read_action&& asked, const held_state& newest) {
   if (asked.query.kind == model::query_kind::peerings)
     return read_peerings(to, with, std::move(asked));
-  auto newest = with.readers->newest();
-  if (newest->migration && send_home(to, with, asked))
-    return;
   if (auto no = with.readers->refused(asked, *newest)) {
     auto source = refusal_source(with, asked, *no);
     return to.answer(no, source ? &*source : nullptr);
@@ -55,6 +52,35 @@ void answer_here(const open_request& to, const serving_parts& with,
   with.readers->answer_later(to.actor(), kept, newest.shared(),
                              if_awaited<http::rendered_ptr>(to, done),
                              to.client(verified_token(*kept)), to.presence());
+}
+
+// An index beyond the leader's is from servers that have lost their data since.
+// No change would exceed it, so the query waits for the next one instead. The
+// change feed has its own response to such an index.
+void answer_here(const open_request& to, const serving_parts& with,
+                 http::read_action&& asked) {
+  auto newest = with.readers->newest();
+  if (newest->migration && send_home(to, with, asked))
+    return;
+  auto& options = asked.options;
+  if (options.index <= storage::newest_index(*newest) ||
+      asked.query.kind == model::query_kind::changes)
+    return answer_from(to, with, std::move(asked), newest);
+  if (options.level != http::consistency::stale && !options.is_cache_hit)
+    options.index = storage::newest_index(*newest);
+  if (options.index == storage::newest_index(*newest) ||
+      !with.readers->source().raft.current_leadership()->leader_known)
+    return answer_from(to, with, std::move(asked), newest);
+  // This server may only be behind.
+  auto kept = std::make_shared<http::read_action>(std::move(asked));
+  await_read_index(to, with, unless_lagging(lease_unless_outage),
+                   [to, &with, kept](const read_index_reply& reply) {
+                     auto current = with.readers->newest();
+                     auto& index = kept->options.index;
+                     if (reply.failure.code == errc::ok)
+                       index = std::min(index, storage::newest_index(*current));
+                     answer_from(to, with, std::move(*kept), current);
+                   });
 }
 
 // A transaction that reads sees one state of all it asks for.

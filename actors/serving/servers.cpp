@@ -23,11 +23,11 @@ struct operator_service {
   }
 
   void operator()(const http::agent::server_health& x) const {
-    ask_members(false, [to = to, form = x.form, pretty = pretty](auto& seen,
-                                                                 auto& state) {
+    ask_members(false, [self = *this, form = x.form](auto& seen, auto& state) {
       auto wall = std::chrono::system_clock::now();
-      to.answer(http::render_cluster_health(assess_cluster(seen, state), form,
-                                            wall, pretty));
+      auto foreign = self.with.readers->source().raft.foreign_servers();
+      self.to.answer(http::render_cluster_health(
+          assess_cluster(seen, state, *foreign), form, wall, self.pretty));
     });
   }
 

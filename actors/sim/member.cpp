@@ -136,6 +136,8 @@ void member::spawn_keeper(const member_parts& parts) {
                                                   made->has_acls);
   made->time = parts.time;
   made->carrier = parts.carrier;
+  watch_for_recovery(*made, parts.core, parts.config.data_dir,
+                     std::make_shared<borrowed_disk>(*parts.disk));
   auto& join = parts.config.join;
   made->wanted.addresses = join_addresses(join.retry_join, default_lan_port);
   made->wanted.retry_max = join.retry_interval;

@@ -1,5 +1,6 @@
 #include "actors/sim/node.hpp"
 
+#include "actors/raft/peers_file.hpp"
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/sim/borrowed_disk.hpp"
 #include "actors/sim/faults/interceptor.hpp"
@@ -40,6 +41,7 @@ status node::start(const server_list& others) {
   means.log = std::make_unique<borrowed_disk>(disk);
   means.snapshots = std::make_unique<borrowed_disk>(disk);
   means.seed = chance_.next();
+  means.peers = std::exchange(peers_file_, std::nullopt);
   means.log_segment_bytes = chosen_.segment_bytes;
   means.adjust = [this](raft::settings& x) {
     if (chosen_.small_batches)
@@ -84,6 +86,7 @@ status node::start(const server_list& others) {
   adopt(strong(handles_.sessions));
   adopt(strong(handles_.cluster));
   adopt(strong(handles_.link_tester));
+  adopt(strong(handles_.generation_source));
   spawn_client_api();
   if (chosen_.members) {
     spawn_member(*std::move(kept), has_history);
@@ -191,6 +194,11 @@ void node::lose_disk(node_id next) {
   chosen_.id = std::move(next);
   saved_ = {};
   batches_.clear();
+}
+
+void node::write_peers_file(const std::vector<node_id>& voters) {
+  PRAETOR_ASSERT(!is_up());
+  peers_file_ = format_peers(voters);
 }
 
 bool node::begin_torn_save(std::size_t calls) {

@@ -81,6 +81,8 @@ public:
   /// While it is down: the next start finds an empty disk, and the server gets
   /// another id.
   void lose_disk(node_id next);
+  /// While it is down: the next start applies a `peers.json` with these voters.
+  void write_peers_file(const std::vector<node_id>& voters);
   /// Lets the waiting save fail after so many calls to the disk; the world must
   /// settle before `crash`. False when no save waits.
   bool begin_torn_save(std::size_t calls);
@@ -157,6 +159,7 @@ private:
   raft::log_place saved_;          // the last entry reported as durable
   std::vector<log_index> batches_; // of the log: the first index of each
   loss lost_ = loss::none;
+  std::optional<std::string> peers_file_;
 };
 
 } // namespace praetor::actors::sim

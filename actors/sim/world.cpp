@@ -74,7 +74,7 @@ world::world(world_options chosen)
                                    std::move(addresses));
   if (chosen_.is_audited)
     net_->on_vote = std::bind_front(&world::check_vote, this);
-  if (chosen_.is_audited && chosen_.has_members)
+  if ((chosen_.is_audited || chosen_.has_several_logs) && chosen_.has_members)
     machine_.emplace(~chosen_.seed).set_time(time.now(), default_day_one);
   shuffles_ = chance_.below(2) == 0;
   make_nodes();
@@ -439,8 +439,10 @@ void world::check_vote(std::size_t voter,
   if (!vote.granted || vote.trial || damaged_[voter])
     return;
   auto saved = at(voter).durable_hard_state();
-  if (saved.current < vote.in_term ||
-      (saved.current == vote.in_term && saved.voted_for != vote.to))
+  auto candidate = vote.to;
+  if (saved.generation != raft::take_generation(candidate) ||
+      saved.current < vote.in_term ||
+      (saved.current == vote.in_term && saved.voted_for != candidate))
     checks_->violate(
         "server " + std::to_string(voter) + " sent a vote in term " +
         std::to_string(vote.in_term.value) + " that is not on its disk");

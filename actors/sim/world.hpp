@@ -35,6 +35,9 @@ struct world_options {
   /// The checks of safety keep the whole log, which a lab has no room for. A
   /// lab also has the machine's own wall clock and random numbers.
   bool is_audited = true;
+  /// Keeps a world reproducible that is not audited because it has several
+  /// logs.
+  bool has_several_logs = false;
   std::string subnet = "10.0.0.";
   /// Has the last word on each node. Of a client node, only the id and the
   /// configuration count.

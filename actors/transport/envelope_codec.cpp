@@ -14,14 +14,16 @@ constexpr std::string_view min_index_header = "X-Praetor-Min-Index";
 constexpr std::string_view state_index_header = "X-Praetor-State-Index";
 constexpr std::string_view grant_header = "X-Praetor-Grant";
 constexpr std::string_view token_topic_header = "X-Praetor-Token-Topic";
-// The values of these two are binary, and short enough not to be allocated.
+// The values of these three are binary, and short enough not to be allocated.
 constexpr std::string_view terms_header = "X-Praetor-Terms";
+constexpr std::string_view generation_header = "X-Praetor-Gen";
 constexpr std::string_view facts_header = "X-Praetor-Facts";
 
 // Keys of `service_ttl` that match no service, whose names are in lower case.
 constexpr const char* min_index_key = "MIN INDEX";
 constexpr const char* client_key = "DNS CLIENT";
 constexpr std::string_view terms_prefix = "TERMS ";
+constexpr std::string_view generation_prefix = "GEN ";
 constexpr std::pair<std::string_view, bool dns::settings::*> option_keys[] = {
     {"MULTIPLE TAGS", &dns::settings::multiple_tags},
     {"WEIGHTED ORDER", &dns::settings::weighted_order}};
@@ -108,13 +110,19 @@ void seal(remote_request& request, const request_terms& terms) {
   auto& headers = request.headers;
   std::erase_if(headers, [](const http::header& header) {
     return header.name == min_index_header || header.name == grant_header ||
-           header.name == terms_header;
+           header.name == terms_header || header.name == generation_header;
   });
   if (terms.min_index)
     headers.push_back(
         {std::string(min_index_header), std::to_string(*terms.min_index)});
   if (terms.wants_grant)
     headers.push_back({std::string(grant_header), "1"});
+  if (terms.generation) {
+    headers.push_back({std::string(generation_header), {}});
+    byte_writer output(headers.back().value);
+    output.u32(static_cast<std::uint32_t>(terms.generation->datacenter));
+    output.u64(terms.generation->key);
+  }
   if (!terms.server)
     return;
   headers.push_back({std::string(terms_header), {}});
@@ -134,8 +142,9 @@ request_terms terms_of(const remote_request& request, server_tag own) {
       terms.min_index = read_index(value);
     } else if (name == grant_header) {
       terms.wants_grant = !value.empty();
-    } else if (byte_reader input(value);
-               name == terms_header && server_tag{input.u32()} == own) {
+    } else if (byte_reader input(value); name == generation_header) {
+      terms.generation = {server_tag{input.u32()}, input.u64()};
+    } else if (name == terms_header && server_tag{input.u32()} == own) {
       terms.server = own;
       terms.requires_current = input.boolean();
       terms.held_body = input.u64();
@@ -159,6 +168,12 @@ void seal(remote_question& question, const request_terms& terms) {
     keys[client_key] = span(static_cast<std::uint32_t>(*question.client));
   if (terms.min_index)
     keys[min_index_key] = span(static_cast<span::rep>(*terms.min_index));
+  if (const auto& generation = terms.generation) {
+    take_prefixed(rules, generation_prefix);
+    keys[std::string(generation_prefix) +
+         std::to_string(static_cast<std::uint32_t>(generation->datacenter))] =
+        span(static_cast<span::rep>(generation->key));
+  }
   if (terms.server)
     keys[std::string(terms_prefix) + terms.service] =
         span((2 * static_cast<span::rep>(*terms.server)) +
@@ -178,6 +193,13 @@ request_terms unseal(dns::settings& rules, client_id& sender, server_tag own) {
     terms.requires_current = entry.mapped().count() % 2 == 1;
     terms.service = entry.key().substr(terms_prefix.size());
   }
+  if (auto entry = take_prefixed(rules, generation_prefix))
+    terms.generation = {
+        static_cast<server_tag>(
+            read_index(
+                std::string_view(entry.key()).substr(generation_prefix.size()))
+                .value_or(0)),
+        static_cast<std::uint64_t>(entry.mapped().count())};
   // Without a sender, all queries of the node belong to one client.
   auto client = keys.extract(client_key);
   sender = client_at(client ? std::to_string(client.mapped().count()) : "",

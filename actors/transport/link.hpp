@@ -102,6 +102,8 @@ struct link_settings {
   link_limits limits;
   /// If set, it is called on the link's loop for each accepted connection.
   std::function<void()> on_accept;
+  /// The same for each connecting peer that rejects the CA of this node.
+  std::function<void()> on_unknown_ca;
 };
 
 /// Messages that were given up since the start. Any thread.

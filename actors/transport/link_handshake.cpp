@@ -173,6 +173,9 @@ status connection::on_secure() {
                                   "; check that the peer has a valid "
                                   "certificate from this agent's CA" +
                                   clock_hint(verdict));
+  if (const auto& report = core_->settings.on_unknown_ca;
+      report && !dialled_ && secure_->failure().ends_with("alert unknown ca"))
+    report();
   if (!secure_->failure().empty())
     return fail(errc::denied, "tls: " + secure_->failure());
   return text.empty() ? status() : on_bytes(text);

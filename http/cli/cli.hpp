@@ -70,6 +70,7 @@ struct migration {
 struct recovery {
   std::vector<std::string> directories; // all that are left
   bool others_run = false;              // a majority that is elsewhere
+  bool rejoins = false;                 // even with intact data
   bool is_agreed = false;               // asks no question
 };
 

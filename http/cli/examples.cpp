@@ -170,6 +170,7 @@ constexpr std::string_view example_lines[] = {
     "peering delete -name=west",
     "recover /var/lib/praetor",
     "recover -others-run /var/lib/praetor",
+    "recover -rejoin /var/lib/praetor",
     "reload",
     "rtt server1 server2",
     "services register -name=web -port=8080 -tag=v1",

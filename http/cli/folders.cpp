@@ -34,6 +34,10 @@ int recover(call& c) {
   c.flags.boolean("others-run", what.others_run,
                   "Recover only this server. Use it when the other servers are "
                   "running and have quorum.");
+  c.flags.boolean("rejoin", what.rejoins,
+                  "Set this server's data aside, so that it joins the running "
+                  "servers as a new one. Use it for a server that returns "
+                  "after a recovery.");
   c.flags.boolean("yes", what.is_agreed,
                   "Apply the recovery plan without asking for confirmation.");
   if (auto code = c.parse())

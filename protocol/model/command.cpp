@@ -159,6 +159,13 @@ void fields(auto& a, is_a<floor_shrink> auto& x) {
   in_order(a, pool, counted, upto);
 }
 
+void fields(auto& a, is_a<generation_begin> auto& x) {
+  auto& [cluster, generation, parent, now] = x;
+  in_order(a, cluster, generation);
+  a.maybe(parent, [](auto& inner, auto& number) { inner.number(number); });
+  a.wide(now);
+}
+
 template <class Archive, is_a<query_put> T>
 void fields(Archive& a, T& x) {
   auto& [query, must_exist] = x;
@@ -341,6 +348,8 @@ constexpr auto command_table = [] {
                                      rare_request, untimed}),
       tagged<acl_change, extended>(
           62, {acl_gate, change_fence, "acl.apply", change_timer}),
+      // Only generation zero waits for the gate; see `note_generation`.
+      tagged<generation_begin>(63, {ungated, unfenced, rare_request, untimed}),
   };
 }();
 

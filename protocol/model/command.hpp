@@ -333,15 +333,23 @@ struct backup_policy_set {
   bool operator==(const backup_policy_set&) const = default;
 };
 
-using any_command =
-    std::variant<kv_operation, transaction, catalog_register,
-                 catalog_deregister, session_create, session_destroy,
-                 reap_tombstones, autopilot_set, query_put, query_remove,
-                 restore_part, restore_abort, coordinate_update, acl_change,
-                 mesh_command, session_renew, end_overdue, keys_restore,
-                 journal_note, migration_command, peering_command,
-                 enrollment_command, client_limit_set, reap_mesh_indexes,
-                 login_home_set, floor_expire, floor_shrink, backup_policy_set>;
+/// Records the generation of the log in the state. A repetition has no effect.
+struct generation_begin {
+  std::uint64_t cluster = 0; // random; used if the state has no ID yet
+  std::uint64_t generation = 0;
+  std::optional<std::uint64_t> parent = {}; // set by a recovery
+  wall_ns now = 0;                          // see `index_after_loss`
+  bool operator==(const generation_begin&) const = default;
+};
+
+using any_command = std::variant<
+    kv_operation, transaction, catalog_register, catalog_deregister,
+    session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
+    query_remove, restore_part, restore_abort, coordinate_update, acl_change,
+    mesh_command, session_renew, end_overdue, keys_restore, journal_note,
+    migration_command, peering_command, enrollment_command, client_limit_set,
+    reap_mesh_indexes, login_home_set, floor_expire, floor_shrink,
+    backup_policy_set, generation_begin>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
@@ -359,7 +367,7 @@ concept server_command =
     among<T, reap_tombstones, reap_mesh_indexes, restore_part, restore_abort,
           session_renew, end_overdue, journal_note, migration_command,
           peering_command, enrollment_command, login_home_set, floor_expire,
-          floor_shrink, backup_policy_set>;
+          floor_shrink, backup_policy_set, generation_begin>;
 
 std::string encode(const command& what);
 /// Appends the same bytes.

@@ -8,8 +8,14 @@ namespace praetor::peering {
 
 template <class V, model::is_a<hello> T>
 void describe(V& v, T& x) {
-  auto& [peering_id, stream_secret, token_secret, datacenter] = x;
+  auto& [peering_id, stream_secret, token_secret, datacenter, generation] = x;
   in_order(v.a, peering_id, stream_secret, token_secret, datacenter);
+  if constexpr (std::is_same_v<decltype(v.a), model::archive::reader&>) {
+    if (!v.a.in.at_end())
+      v.a.number(generation);
+  } else if (generation != 0) {
+    v.a.number(generation);
+  }
 }
 
 template <class V, model::is_a<goodbye> T>
@@ -40,6 +46,10 @@ namespace {
 
 constexpr std::size_t frame_length_bytes = 4;
 
+std::string malformed_frame_text(std::size_t type) {
+  return "malformed frame of type " + std::to_string(type);
+}
+
 template <class Archive, class Frame>
 void frame_fields(Archive& archive, Frame& message) {
   std::visit(
@@ -62,11 +72,15 @@ result<std::optional<frame>> decode_frame(std::string_view bytes) {
   auto message = blanks[type];
   frame_fields(archive, message);
   if (archive.failed() || !archive.in.at_end())
-    return bad_input("malformed frame of type " + std::to_string(type));
+    return bad_input(malformed_frame_text(type));
   return std::optional(std::move(message));
 }
 
 } // namespace
+
+bool is_unreadable_hello(const goodbye& farewell) {
+  return farewell.reason == malformed_frame_text(frame(hello{}).index());
+}
 
 // RFC 8446, section 5.1.
 std::size_t client_hello_size(std::string_view bytes) {

@@ -27,6 +27,9 @@ struct hello {
   /// If set, the connection only exchanges this secret for `stream_secret`.
   std::string token_secret;
   std::string datacenter;
+  /// Of a dialer that was recovered or restored, and may therefore be a copy.
+  /// Other dialers send none.
+  std::uint64_t generation = 0;
 };
 
 struct welcome {};
@@ -40,6 +43,9 @@ struct goodbye {
 inline goodbye deleted() {
   return {"the peering was deleted", true, true};
 }
+
+/// Whether an acceptor has failed to read a `hello` with a generation.
+bool is_unreadable_hello(const goodbye& farewell);
 
 struct inventory_item {
   model::imported_instance_key key;

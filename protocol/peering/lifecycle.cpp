@@ -72,6 +72,12 @@ result<model::peering> admit(model::peering record, const hello& greeting) {
   return record;
 }
 
+bool is_takeover(const model::peering& record, const hello& greeting) {
+  return greeting.token_secret.empty() &&
+         greeting.generation != record.dialer_generation &&
+         matches_secret(record.secrets.active, greeting.stream_secret);
+}
+
 model::peering with_token(model::peering record, const token& source) {
   if (record.peer_id != source.peering_id)
     record.secrets = {};

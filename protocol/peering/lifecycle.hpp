@@ -11,6 +11,14 @@ namespace praetor::peering {
 /// that must be stored before the dialer is welcomed.
 result<model::peering> admit(model::peering record, const hello& greeting);
 
+/// A dialer of another generation waits until the stream has been down for this
+/// long. The original returns sooner from an election on either side.
+inline constexpr span takeover_wait = std::chrono::seconds(15);
+
+/// Whether the dialer has the secret of the latest stream, but is of another
+/// generation: a successor of that dialer, or a copy of it.
+bool is_takeover(const model::peering& record, const hello& greeting);
+
 /// A new secret that proves, without revealing it, which one the dialer has
 /// stored. To an acceptor of an earlier release it is an ordinary secret.
 std::string next_stream_secret(const std::string& previous,

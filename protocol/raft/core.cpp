@@ -93,8 +93,28 @@ void core::tick(instant now) {
   see(now);
   if (role_ == role::leader)
     tick_leader(now);
-  else
+  else if (!is_halted_)
     tick_election(now);
+}
+
+// The term carries over, so the server still votes at most once in each.
+bool core::admits(const node_id& recipient, std::uint64_t generation) {
+  if (is_halted_ || recipient != settings_.self)
+    return false;
+  if (log_.last_index().value == 0 && !incoming_ && !may_stand())
+    enter_generation(generation);
+  return generation == state_.generation;
+}
+
+void core::enter_generation(std::uint64_t next) {
+  PRAETOR_ASSERT(log_.last_index().value == 0);
+  if (std::exchange(state_.generation, next) != next)
+    state_changed_ = true;
+}
+
+void core::set_halted(bool is_halted) {
+  if (std::exchange(is_halted_, is_halted) != is_halted && is_halted)
+    become(role::follower, {});
 }
 
 void core::step(const message& received, instant now) {
@@ -197,7 +217,8 @@ void core::report_change() {
 
 void core::enter_term(term next, node_id vote) {
   PRAETOR_ASSERT(next > state_.current);
-  state_ = {next, std::move(vote)};
+  state_.current = next;
+  state_.voted_for = std::move(vote);
   state_changed_ = true;
 }
 

@@ -49,7 +49,14 @@ public:
   /// server votes. Exactly one server does this, once; the others learn the
   /// configuration from it. `errc::conflict` when this server has already
   /// belonged to a cluster.
-  status bootstrap(const configuration& first);
+  status bootstrap(const configuration& first, std::uint64_t generation = 0);
+
+  /// Whether a message for `recipient` from a server of that generation may be
+  /// passed to `step`. A server with an empty log adopts the generation.
+  bool admits(const node_id& recipient, std::uint64_t generation);
+
+  /// A halted server neither leads, nor follows, nor votes.
+  void set_halted(bool is_halted);
 
   /// Restores the commit index of an earlier run, so that the entries up to it
   /// are applied without a leader. Does nothing unless the log has that entry.
@@ -133,6 +140,11 @@ public:
   bool is_leader() const { return role_ == role::leader; }
   term current_term() const { return state_.current; }
   const node_id& voted_for() const { return state_.voted_for; }
+  std::uint64_t generation() const { return state_.generation; }
+  /// Set if a recovery has made this server a founder of its generation.
+  std::optional<std::uint64_t> parent_generation() const {
+    return state_.parent;
+  }
   /// Empty while no leader of the current term is known.
   const node_id& leader() const { return leader_; }
   log_index commit_index() const { return commit_; }
@@ -271,6 +283,7 @@ private:
   void become(role next, node_id leader);
   void report_change();
   void enter_term(term next, node_id vote);
+  void enter_generation(std::uint64_t next);
   /// Compares terms (paper, section 5.1): a later one makes this server a
   /// follower. Returns whether the message is still to be handled.
   bool meet_term(const message& received);
@@ -366,6 +379,7 @@ private:
 
   hard_state state_;
   bool state_changed_ = false;
+  bool is_halted_ = false;
   role role_ = role::follower;
   node_id leader_;
   report reported_;

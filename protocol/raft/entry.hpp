@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -44,6 +45,11 @@ struct hard_state {
   term current;
   /// The candidate that got this server's vote in that term; empty for none.
   node_id voted_for;
+  /// Of the log (generation.hpp). It changes only while the log is empty, or in
+  /// a recovery.
+  std::uint64_t generation = 0;
+  /// Set on the servers that a recovery has named.
+  std::optional<std::uint64_t> parent = {};
   friend bool operator==(const hard_state&, const hard_state&) = default;
 };
 
@@ -66,7 +72,8 @@ typename Inspector::result_type inspect(Inspector& f, entry& x) {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, hard_state& x) {
-  auto& [current, voted_for] = x;
+  // The generation concerns only the server's own disk.
+  auto& [current, voted_for, generation, parent] = x;
   return f(current, voted_for);
 }
 

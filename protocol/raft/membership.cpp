@@ -85,7 +85,7 @@ core::change_obstacle(const membership_change& change) const {
 
 // The first configuration is an entry of term 1, in which nobody is elected.
 // The first election is for term 2, so no leader's entry can conflict with it.
-status core::bootstrap(const configuration& first) {
+status core::bootstrap(const configuration& first, std::uint64_t generation) {
   if (auto ok = check_configuration(first); !ok)
     return ok;
   if (!first.is_voter(settings_.self))
@@ -102,6 +102,7 @@ status core::bootstrap(const configuration& first) {
   PRAETOR_ASSERT(role_ == role::follower);
   if (state_.current.value == 0)
     enter_term({1}, {});
+  enter_generation(generation);
   append(entry_kind::configuration,
          std::make_shared<const std::string>(encode(first)));
   // Nobody else can stand yet, so there is no leader to wait for.

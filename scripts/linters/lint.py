@@ -18,7 +18,7 @@ import clang_tidy
 INSTALL_DIR = Path(__file__).resolve().parents[2] / "build/linters"
 EXEMPT_LIST = Path("scripts/linters/exempt.txt")
 # Lower this when entries are removed. It is a count, so that files can move.
-EXEMPT_FILES_MAX = 1693
+EXEMPT_FILES_MAX = 1690
 LANGUAGE_BY_SUFFIX = {
     ".cpp": "c++", ".hpp": "c++", ".py": "python", ".sh": "shell",
     ".bash": "shell", ".js": "javascript", ".mjs": "javascript",

@@ -98,6 +98,8 @@ std::string_view native_record_type(state_record kind, byte_reader body) {
     return "HealthFloor";
   case state_record::backup_policy:
     return "BackupPolicy";
+  case state_record::identity:
+    return "ClusterIdentity";
   case state_record::journal:
     return "ChangeHistory";
   case state_record::key_limit:

@@ -10,7 +10,9 @@ namespace praetor::storage {
 namespace {
 
 constexpr std::uint32_t magic = 0x53485250; // "PRHS"
-constexpr std::uint32_t hard_state_version = 2;
+constexpr std::uint32_t hard_state_version = 3;
+// Generation zero keeps this version, so that an upgrade can be rolled back.
+constexpr std::uint32_t generation_zero_version = 2;
 constexpr std::size_t hard_state_checksum_size = 4;
 // The size never changes, so a save overwrites the file and needs no free
 // space. One whole sector holds even the longest vote.
@@ -28,11 +30,15 @@ std::string encode(const numbered_state& one) {
   std::string bytes;
   byte_writer out(bytes);
   out.u32(magic);
-  out.u32(hard_state_version);
+  out.u32(one.state.generation == 0 ? generation_zero_version
+                                    : hard_state_version);
   out.u64(one.sequence);
   out.u64(one.state.current.value);
   out.bytes(one.state.voted_for);
   out.u64(one.members_void_upto.value);
+  out.u64(one.state.generation);
+  out.boolean(one.state.parent.has_value());
+  out.u64(one.state.parent.value_or(0));
   PRAETOR_ASSERT(bytes.size() <= file_size - hard_state_checksum_size);
   bytes.resize(file_size - hard_state_checksum_size, '\0');
   out.u32(crc32c(bytes));
@@ -55,16 +61,20 @@ decode_hard_state(std::string_view bytes) {
   auto found_version = in.u32();
   if (in.failed() || found_magic != magic)
     return nothing;
-  if (found_version != hard_state_version)
+  if (found_version < generation_zero_version ||
+      found_version > hard_state_version)
     return fail(errc::unsupported, "unsupported format version " +
                                        std::to_string(found_version) +
-                                       "; this release reads version " +
+                                       "; this release reads versions 2 to " +
                                        std::to_string(hard_state_version));
   numbered_state one;
   one.sequence = in.u64();
   one.state.current.value = in.u64();
   one.state.voted_for = in.bytes();
   one.members_void_upto.value = in.u64(); // zeros in files of older builds
+  one.state.generation = in.u64();        // these too, in version 2
+  if (in.boolean())
+    one.state.parent = in.u64();
   if (in.failed() || one.sequence == 0 || bytes.size() != file_size ||
       one.state.voted_for.size() > vote_bytes_max)
     return nothing;

@@ -1,6 +1,7 @@
 #include "storage/state/codec.hpp"
 
 #include "protocol/model/backup_policy.hpp"
+#include "protocol/model/cluster_identity.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/clients/limits.hpp"
@@ -11,6 +12,7 @@
 #include "storage/state/mesh/mesh_codec.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/peering/snapshot.hpp"
+#include "storage/state/restore/generation.hpp"
 
 #include <algorithm>
 
@@ -243,6 +245,11 @@ void state_encoder::continue_stage() {
       add(*stage_,
           [&](auto& out) { out.out.raw(encode_backup_policy(*policy)); });
     return advance();
+  case state_record::identity:
+    if (const auto& identity = what_.identity)
+      add(*stage_,
+          [&](auto& out) { out.out.raw(encode_cluster_identity(*identity)); });
+    return advance();
   case state_record::end: {
     auto before = records_;
     add(state_record::end, [&](archive::writer& out) { out.number(before); });
@@ -340,6 +347,8 @@ status state_decoder::take(std::string_view record) {
     return restore_migration(made_, body);
   case state_record::backup_policy:
     return store_backup_policy(made_, body);
+  case state_record::identity:
+    return store_identity(made_, body);
   case state_record::end:
     return take_end(body);
   }

@@ -51,6 +51,7 @@ enum class state_record : std::uint8_t {
   client_limit = 48,
   floor_failure = 49, // since when an instance with a floor has failed
   backup_policy = 51,
+  identity = 52,
 };
 
 /// The order of the kinds in the stream.
@@ -67,7 +68,7 @@ inline constexpr std::array state_record_order = {
     state_record::client_limit,  state_record::floor_failure,
     state_record::journal,       state_record::restore_part,
     state_record::migration,     state_record::backup_policy,
-    state_record::end,
+    state_record::identity,      state_record::end,
 };
 
 /// The position of a kind in the stream; past the end for an unknown kind.

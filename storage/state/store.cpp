@@ -12,6 +12,7 @@
 #include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/peering/table.hpp"
+#include "storage/state/restore/generation.hpp"
 #include "storage/state/transaction.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
 
@@ -229,6 +230,11 @@ public:
   void operator()(const model::backup_policy_set& command) {
     if (auto ok = store_backup_policy(on_, command.bytes); !ok)
       refuse(ok.failure());
+  }
+
+  void operator()(const model::generation_begin& command) {
+    begin_generation(on_, at_, command, changes_);
+    out_.index = std::max(out_.index, on_.restored);
   }
 
   void operator()(const model::enrollment_command& command) {

@@ -16,6 +16,7 @@
 
 namespace praetor::model {
 struct backup_policy;
+struct cluster_identity;
 struct migration;
 } // namespace praetor::model
 
@@ -75,7 +76,8 @@ struct state {
   /// the log. It is 0 unless a state was restored whose indexes were ahead of
   /// the log.
   modify_index ahead = 0;
-  /// The index of the last restore, or 0. No result has a lower index.
+  /// The index of the last restore or recovery, or 0. It names the history that
+  /// the state belongs to, and no result has a lower index.
   modify_index restored = 0;
   restore restoring;
   acl_table acl; // access control
@@ -96,6 +98,8 @@ struct state {
   std::shared_ptr<const floor_table> floors;
   /// Null until a leader has settings for backups. Archives omit it.
   std::shared_ptr<const model::backup_policy> backup_policy;
+  /// Null until a leader has committed the cluster's ID.
+  std::shared_ptr<const model::cluster_identity> identity;
 };
 
 /// The same, but an empty table instead of null.

@@ -292,7 +292,7 @@ private:
         under_way_ -= old.asked.size();
         ::close(std::exchange(old, {}).socket);
         connect(i, 0, is_away ? 1 + i % (servers_.size() - 1) : 0);
-        ask(i, rpc_server_name, at::call::value, make_status_probe(0));
+        ask(i, rpc_server_name, at::call::value, make_status_probe());
         fetch_view(i);
       }
     while (under_way_ > count_)
@@ -325,7 +325,7 @@ private:
     // A limit for each turn keeps a saturated generator responsive.
     for (int left = is_following_ ? 32 : 0;
          left > 0 && probes_.is_due(now, ping_interval() / agents); --left)
-      send_unawaited(probes_.count % count_, make_status_probe(0));
+      send_unawaited(probes_.count % count_, make_status_probe());
     auto interval = io::link_limits().ping_interval;
     for (auto step = interval / 2 / std::ssize(links_);
          pings_.is_due(now, step);)

@@ -5,7 +5,6 @@
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
 #include "protocol/gossip/memberlist.hpp"
-#include "protocol/gossip/own_cluster.hpp"
 #include "protocol/health/agent_report.hpp"
 #include "protocol/health/external/messages.hpp"
 
@@ -32,16 +31,6 @@ void hear(std::string_view bytes) {
     one.tick(now);
   }
   one.check_invariants();
-}
-
-void choose_cluster(std::string_view bytes) {
-  gossip::own_cluster choice(bytes);
-  gossip::member server;
-  server.name = "a";
-  server.tags = gossip::pack_tags(
-      {{"id", "a"}, {gossip::voters_tag, std::string(bytes.substr(0, 100))}});
-  (void)choice.exclude({{server.name, server}}, instant());
-  (void)choice.encode();
 }
 
 } // namespace
@@ -75,6 +64,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)health::external::decode_sync_request(bytes);
   (void)health::external::decode_sync_response(bytes);
   hear(bytes);
-  choose_cluster(bytes);
   return 0;
 }

@@ -8,6 +8,7 @@
 #include "dns/recursion.hpp"
 #include "dns/replay.hpp"
 #include "protocol/notices/notifier.hpp"
+#include "protocol/raft/generation.hpp"
 #include "storage/state/views/packed_list.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
@@ -15,20 +16,29 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   using namespace praetor;
   using namespace praetor::actors;
   const std::string input(reinterpret_cast<const char*>(data), size);
-  for (const int format : {1, 2})
+  for (const int format : {1, 2, 3})
     if (answer_store store({}); store.decode(input, format, {}, {})) {
       std::string encoded;
       store.encode(encoded, {});
-      PRAETOR_ASSERT(answer_store({}).decode(encoded, 2, {}, {}));
+      PRAETOR_ASSERT(answer_store({}).decode(encoded, 3, {}, {}));
     }
   (void)storage::unpack_list(input);
   (void)notices::decode_report(input);
   if (auto poll = notices::decode_poll(input))
     notices::notifier(1U << 12U).on_poll(1, *poll, 0, {}, {});
-  auto reply = to_reply({});
+  if (auto report = raft::decode_generation_report(input))
+    PRAETOR_ASSERT(*raft::decode_generation_report(encode(*report)) == *report);
+  if (auto identity = model::decode_cluster_identity(input))
+    PRAETOR_ASSERT(*model::decode_cluster_identity(
+                       encode_cluster_identity(*identity)) == *identity);
+  auto recipient = input;
+  (void)raft::take_generation(recipient);
+  auto reply = to_reply({}, storage::state());
   reply.body = input;
   reply.headers = {{"X-Praetor-Grant", input},
                    {"X-Praetor-Facts", input},
+                   {"X-Praetor-Gen", input},
+                   {"Cluster", input},
                    {"X-Praetor-Terms", input},
                    {"X-Praetor-Terms", std::string(13, '\0') + input},
                    {"X-Praetor-Token-Topic", input},

@@ -15,7 +15,8 @@ world_options two_clusters(std::uint64_t seed) {
   options.nodes = 2;
   options.agents = 2;
   options.has_members = true;
-  options.is_audited = false; // the auditor expects a single log
+  options.is_audited = false;
+  options.has_several_logs = true;
   options.adjust = [subnet = options.subnet](node_options& node) {
     node.config.bootstrap_expect = 0;
     node.config.bootstrap = node.config.server;

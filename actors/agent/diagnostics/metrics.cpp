@@ -319,11 +319,11 @@ gauge_list collect_gauges(const agent_context& context,
     gauges.push_back({member_failures_gauge, count, {{"member", member}}});
   // Servers of another cluster in the pool make this cluster unhealthy. The
   // Raft peer, which sets the gauge, cannot see them.
+  const bool has_strangers =
+      !context.published->raft.foreign_servers()->servers.empty();
   for (auto& [name, value] : context.metrics->held())
-    gauges.push_back({name, name == "autopilot.healthy" &&
-                                    storage::has_strangers(state->catalog)
-                                ? 0
-                                : value});
+    gauges.push_back(
+        {name, name == "autopilot.healthy" && has_strangers ? 0 : value});
   std::stable_sort(gauges.begin(), gauges.end(),
                    [](auto& a, auto& b) { return a.name < b.name; });
   return gauges;

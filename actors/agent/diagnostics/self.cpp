@@ -5,6 +5,7 @@
 #include "actors/base/host_limits.hpp"
 #include "actors/base/version.hpp"
 #include "actors/config/node_settings.hpp"
+#include "protocol/model/cluster_identity.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_file.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
@@ -69,6 +70,8 @@ http::raft_stats collect_raft_stats(const agent_context& context) {
   stats.leader_address = leadership->leader_address;
   stats.current_term = leadership->in_term;
   stats.applied_index = state->applied;
+  stats.cluster_id = state->identity ? state->identity->id.cluster : 0;
+  stats.generation = context.published->raft.generation().value_or(0);
   stats.snapshot_index = snapshot.index.value;
   stats.snapshot_term = snapshot.in_term.value;
   if (last_contact != instant{})

@@ -1,5 +1,6 @@
 #include "actors/serving/rpc/monotonic_reads.hpp"
 
+#include "actors/raft/generation.hpp"
 #include "actors/raft/read_modes.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
@@ -32,6 +33,28 @@ bool is_current_server(const serving_parts& with) {
   return with.readers->source().is_current(with.time->now());
 }
 
+bool is_for_other_generation(const serving_parts& with,
+                             const request_terms& terms) {
+  const auto& source = with.readers->source();
+  const auto& expected = terms.generation;
+  return source.raft.is_superseded() ||
+         (expected &&
+          expected->datacenter ==
+              tag_of_server({}, with.node_context->datacenter) &&
+          !serves_generation(source, *with.readers->newest().shared(),
+                             expected->key));
+}
+
+std::optional<agent::shown_cluster> cluster_of(const shared_state& source,
+                                               const storage::state& state) {
+  auto identity = committed_identity(source, state);
+  if (!identity && source.raft.generation() != 0)
+    return std::nullopt;
+  const auto* key = agent::confirmation_key;
+  return {{identity.value_or(model::cluster_identity()),
+           state.shard_for(key).get(key) != nullptr}};
+}
+
 } // namespace
 
 modify_index served_index(const shared_state& source) {
@@ -43,7 +66,8 @@ modify_index served_index(const shared_state& source) {
 
 bool declines(const serving_parts& with, const request_terms& terms) {
   return with.readers->source().shutdown.is_draining() ||
-         (terms.requires_current && !is_current_server(with));
+         (terms.requires_current && !is_current_server(with)) ||
+         is_for_other_generation(with, terms);
 }
 
 // The failure makes an agent repeat the request at another server. Released
@@ -159,11 +183,14 @@ report_status(rpc_server_ptr self, const remote_request& probe,
                          : agent::service_level::stale_reads;
     else if (terms.server && source.can_serve_stale_reads())
       status.level = agent::service_level::stale_reads; // for some subjects
-    if (wants_history &&
+    if (is_for_other_generation(*self->state.with, terms))
+      status.level = agent::service_level::none;
+    status.is_superseded = source.raft.is_superseded();
+    if (wants_history && !status.is_superseded &&
         (has_caught_up ||
          state->applied >= std::max<modify_index>(known_index, 1)))
-      status.history = history_of(*state);
-    auto reply = to_reply(status);
+      status.cluster = cluster_of(source, *state);
+    auto reply = to_reply(status, *state);
     if (terms.server)
       reply.facts = {.read_from = state->applied, .ahead = state->ahead};
     seal(reply);
@@ -185,7 +212,8 @@ resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded) {
   const auto& with = *self->state.with;
   dns_question question;
   const auto terms = unseal(*rules, question.client, self->state.tag);
-  if (terms.requires_current && !is_current_server(with)) {
+  if ((terms.requires_current && !is_current_server(with)) ||
+      is_for_other_generation(with, terms)) {
     promise.deliver(refused_packet());
     return promise;
   }

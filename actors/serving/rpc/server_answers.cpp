@@ -18,24 +18,17 @@ constexpr span answer_save_delay = std::chrono::seconds(1);
 constexpr span answer_age_interval = std::chrono::minutes(5);
 
 // A server responds from below the minimum only if its leader has confirmed
-// that there is nothing newer. The cluster was then rebuilt or has lost a part
-// of its log, so the old indexes mean nothing any more.
-bool accept_lower_index(server_client_ptr self, modify_index min_index,
+// that there is nothing newer. The indexes are then of another log, which the
+// server could not name: it is in another datacenter, or has no ID yet.
+void accept_lower_index(server_client_ptr self, modify_index min_index,
                         modify_index state_index) {
   auto& state = self->state;
-  const auto& cluster = state.outage.cluster;
   check_servers(self, true);
-  if (cluster.needs_proof() && state_index < cluster.known().applied) {
-    for (auto& [id, server] : state.servers)
-      server.proven_until = {};
-    return false;
-  }
   if (min_index > state.floor) // another response has shown it already
-    return true;
+    return;
   state.floor = state_index;
   if (state.store)
     state.store->forget_indexes(state.floor);
-  return true;
 }
 
 remote_reply reply_with_copy(const view_snapshot& copy, instant now) {
@@ -55,9 +48,8 @@ bool accept_facts(server_client_ptr self, const server_client_state::job& job,
                   const std::string& token, reply_facts& facts) {
   auto& state = self->state;
   const auto state_index = facts.state_index.value_or(job.min_index);
-  if (state_index < job.min_index &&
-      !accept_lower_index(self, job.min_index, state_index))
-    return false;
+  if (state_index < job.min_index)
+    accept_lower_index(self, job.min_index, state_index);
   state.floor =
       std::max({state.floor, facts.state_index.value_or(0), facts.read_from});
   if (!state.store) { // they mean nothing in this datacenter
@@ -141,10 +133,12 @@ void save_answers(server_client_ptr self) {
   save_soon(self);
   const auto now = state.time->now();
   const bool is_urgent = state.selector.level() == agent::service_level::none;
-  if (outage.is_saving || !outage.writes.allows(now, is_urgent) ||
-      (change == unsaved_change::age && !is_urgent &&
-       now < outage.saved_at + answer_age_interval))
+  const bool may_wait = !outage.writes.allows(now, is_urgent) ||
+                        (change == unsaved_change::age && !is_urgent &&
+                         now < outage.saved_at + answer_age_interval);
+  if (outage.is_saving || (may_wait && !outage.has_left_generation))
     return;
+  outage.has_left_generation = false;
   outage.is_saving = true;
   outage.saved_at = now;
   auto done = [self, now](std::uint64_t bytes) {

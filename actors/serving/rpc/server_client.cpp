@@ -320,49 +320,6 @@ void tell(server_client_ptr self, const leadership_listener_actor& who) {
                  !self->state.outage.suspends_syncs);
 }
 
-// A server that gossip has dropped may still have requests.
-void forget_unlisted_servers(server_client_state& state) {
-  std::erase_if(state.servers, [&](const auto& entry) {
-    return !entry.second.is_listed && entry.second.watch_count == 0 &&
-           std::ranges::none_of(state.attempts, [&](const auto& sent) {
-             return sent.second.server == entry.first;
-           });
-  });
-}
-
-void on_server_list(server_client_ptr self, const server_list& known) {
-  auto& state = self->state;
-  const bool had_servers = state.selector.has_servers();
-  bool has_new_server = false;
-  std::vector<node_id> ids;
-  leadership now;
-  for (auto& one : known.servers) {
-    auto& listed = state.servers[one.id];
-    if (std::exchange(listed.address, one.address) != one.address ||
-        !listed.is_listed) {
-      has_new_server = true;
-      listed.cluster = nullptr;
-      listed.proven_until = {};
-    }
-    listed.tag = tag_of_server(one.name, one.datacenter);
-    listed.takes_agent_tokens = one.takes_agent_tokens;
-    ids.push_back(one.id);
-    now.peer_addresses.push_back(one.address);
-  }
-  for (auto& [id, each] : state.servers)
-    each.is_listed = std::ranges::count(ids, id) > 0;
-  forget_unlisted_servers(state);
-  state.selector.set_agents(state.readers->gossip.lan_members);
-  state.selector.set_servers(ids, state.time->now());
-  state.readers->raft.set_leadership(std::move(now));
-  if (had_servers == ids.empty())
-    notify_listeners(self);
-  if (has_new_server)
-    check_new_servers(self);
-  else
-    check_servers(self);
-}
-
 void tick(server_client_ptr self) {
   self->state.tick_is_due = false;
   if (self->state.store) {
@@ -492,7 +449,7 @@ server_client(server_client_ptr self,
       [=](at::tick) { tick(self); },
       [=](at::flush) { flush_reads(self); },
       [=](at::expire) { run_selector(self); },
-      [=](at::renew) { on_history_due(self); },
+      [=](at::renew) { on_cluster_check_due(self); },
       [=](at::save) { on_save_due(self); },
   };
 }

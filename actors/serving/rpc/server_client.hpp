@@ -4,6 +4,7 @@
 #include "actors/raft/leader_client.hpp"
 #include "actors/serving/rpc/read_batch.hpp"
 #include "actors/serving/rpc/rpc_rate.hpp"
+#include "actors/serving/rpc/status_probe.hpp"
 #include "actors/serving/store/answer_file.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "protocol/agent/server_selector.hpp"
@@ -35,7 +36,7 @@ inline constexpr span outdated_copy_wait = std::chrono::milliseconds(3500);
 /// An agent that starts has this long to find a server, before it assumes an
 /// outage and serves answers that may be days old.
 inline constexpr span first_join_wait = std::chrono::seconds(1);
-/// With `outage.reject_other_cluster`, a server must show its history again
+/// With `outage.reject_other_cluster`, a server must name its cluster again
 /// after this time, because it may have restarted with an empty disk.
 inline constexpr span proof_lifetime = std::chrono::seconds(1);
 
@@ -73,7 +74,13 @@ struct server_client_state : server_client_parts {
   struct server {
     std::string address;
     server_tag tag{};
-    bool is_listed = true; // or it only has requests left
+    server_tag datacenter{};
+    bool is_member = false; // of the gossip pool
+    bool is_listed = false; // for the selector; or it only has requests left
+    /// See `server_record::generation_key`. A response overrides the tag.
+    std::uint64_t tagged_key = 0;
+    std::optional<std::uint64_t> shown_key;
+    instant tagged_at{};
     cluster_client_actor cluster;
     rpc_server_actor rpc_server;
     bool takes_agent_tokens = false;
@@ -81,6 +88,8 @@ struct server_client_state : server_client_parts {
     std::size_t watch_count = 0;
     instant current_at{};       // its watches have missed no earlier change
     std::size_t body_bytes = 0; // of its attempts
+
+    std::uint64_t key() const { return shown_key.value_or(tagged_key); }
   };
   /// How soon a response is due.
   enum class pace : std::uint8_t {
@@ -132,9 +141,12 @@ struct server_client_state : server_client_parts {
     /// Blocking queries that wait for the end of the outage, by ticket.
     std::multimap<std::uint64_t, job_ptr> parked;
 
-    agent::cluster_memory cluster;
-    span history_interval{};
-    std::optional<timer_id> history_timer;
+    agent::cluster_choice cluster;
+    bool must_select_servers = false;
+    /// Until that is saved, a crash would let the agent return to it.
+    bool has_left_generation = false;
+    span cluster_check_interval{};
+    std::optional<timer_id> cluster_check_timer;
 
     agent::write_budget writes;
     instant saved_at{};
@@ -170,7 +182,7 @@ struct server_client_state : server_client_parts {
 };
 
 /// It sends itself `at::flush` to send the `unsent_reads`. Its timers send
-/// `at::expire` for the selector, `at::renew` for the history, and `at::save`.
+/// `at::expire` for the selector, `at::renew` for the cluster, and `at::save`.
 using server_client_actor = cluster_client_actor::extend<
     caf::reacts_to<at::flush>, caf::reacts_to<at::expire>,
     caf::reacts_to<at::renew>, caf::reacts_to<at::save>>;
@@ -224,15 +236,35 @@ void leave_servers(server_client_ptr self,
 void expire_attempts(server_client_ptr self);
 error unreachable_servers(const server_client_state& state);
 
+// -- server_cluster.cpp
+
+void on_server_list(server_client_ptr self, const server_list& known);
+/// Gives the selector the servers of the agent's generation, and the others
+/// too while that has no leader. Returns whether it has got a new one.
+bool select_servers(server_client_ptr self);
+/// Whether the chosen server must name its cluster before it gets requests.
+bool is_unproven(server_client_state& state);
+/// The term by which a server refuses a request for another generation.
+std::optional<expected_generation>
+expected_at(const server_client_state& state,
+            const server_client_state::server& server);
+/// Judges the response to a probe that was sent at this time. A server of
+/// another cluster offers nothing.
+void verify_cluster(server_client_ptr self, const node_id& id, instant sent_at,
+                    server_status& status);
+void on_cluster_check_due(server_client_ptr self);
+
 // -- server_outage.cpp
 
+/// Sends a status probe, or else a ping.
+void probe_status(server_client_ptr self, const node_id& id, bool is_ping,
+                  const std::function<void(server_status)>& done);
 void start_outage_checks(server_client_ptr self);
 /// Sends the selector's probes, and acts on its decisions.
 void run_selector(server_client_ptr self);
 /// See `server_selector::suspect_outage`.
 void check_servers(server_client_ptr self, bool is_news = false);
 void check_new_servers(server_client_ptr self);
-void on_history_due(server_client_ptr self);
 /// Returns true if the request must not be sent now. It has then been answered,
 /// failed or held.
 bool divert(server_client_ptr self, const server_client_state::job_ptr& job);

@@ -216,7 +216,8 @@ request_terms terms_for(server_client_state& state,
           .server = state.chosen().tag,
           .requires_current = job.requires_current,
           .held_body = job.plan.held_body,
-          .hashed = job.plan.hashed};
+          .hashed = job.plan.hashed,
+          .generation = expected_at(state, state.chosen())};
 }
 
 void on_refusal(server_client_ptr self, const node_id& id, bool is_stale) {

@@ -1,10 +1,9 @@
-// How a client agent notices that no server responds, or that its servers
-// belong to another cluster, and what then becomes of its requests.
+// How a client agent notices that no server responds, and what then becomes of
+// its requests.
 
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/rpc/server_client.hpp"
-#include "actors/serving/rpc/status_probe.hpp"
 #include "actors/transport/refusal.hpp"
 #include "protocol/base/errors.hpp"
 
@@ -12,69 +11,6 @@ namespace praetor::actors {
 namespace {
 
 using agent::service_level;
-
-constexpr job_kind other_cluster_job{
-    .name = "other-cluster",
-    .problem = "The servers are a different cluster than before",
-    .advice = "If the servers have lost their data, restore a backup: praetor "
-              "snapshot restore FILE. If you have replaced them on purpose, "
-              "confirm it: praetor kv put praetor/cluster-confirmed",
-    .grace = {},
-    .expiry = std::chrono::hours(24)};
-
-// The history of a young cluster says little, so it is read often at first.
-constexpr span history_interval_min = std::chrono::milliseconds(500);
-constexpr span history_interval_max = std::chrono::minutes(2);
-constexpr span open_change_interval = std::chrono::seconds(5);
-
-bool accepts_cluster(server_client_state& state,
-                     const agent::cluster_history& seen) {
-  auto& cluster = state.outage.cluster;
-  const auto known_index = cluster.known().applied;
-  const bool was_open = cluster.has_open_change();
-  const bool has_other_log = cluster.has_other_log(seen);
-  const auto verdict = cluster.observe(seen);
-  if (has_other_log && verdict == agent::cluster_verdict::same)
-    state.store->forget_indexes(state.floor);
-  const bool is_rejected = verdict == agent::cluster_verdict::rejected;
-  const auto* effect = is_rejected
-                           ? "the agent treats the new cluster as an outage"
-                           : "the agent serves the data of the new cluster";
-  if (verdict == agent::cluster_verdict::replaced) {
-    state.store->clear();
-    state.outage.history_interval = {};
-  }
-  auto job = other_cluster_job;
-  if (is_rejected)
-    job.level = health::severity::error;
-  if (!cluster.has_open_change())
-    state.readers->jobs.forget(other_cluster_job);
-  else if (verdict != agent::cluster_verdict::same)
-    state.readers->jobs.fail(job, effect);
-  if (cluster.has_open_change() && !was_open)
-    log::error("agent.client: {}, and {}: known_index={} new_index={}. {}",
-               other_cluster_job.problem, effect, known_index, seen.applied,
-               other_cluster_job.advice);
-  else if (was_open && !cluster.has_open_change())
-    log::info("agent.client: the cluster was restored or confirmed");
-  state.store->set_history(cluster.known());
-  return !is_rejected;
-}
-
-void plan_history_check(server_client_ptr self) {
-  auto& state = self->state;
-  auto& outage = state.outage;
-  if (outage.history_timer && outage.history_interval > span{})
-    return;
-  if (outage.history_timer)
-    state.time->cancel(*outage.history_timer);
-  outage.history_interval =
-      std::clamp(2 * outage.history_interval, history_interval_min,
-                 outage.cluster.has_open_change() ? open_change_interval
-                                                  : history_interval_max);
-  outage.history_timer =
-      state.time->remind(self, outage.history_interval, at::renew::value);
-}
 
 // A follower can be current while its reads wait for the leader's read index.
 bool has_stalled_read(const server_client_state& state, const node_id& id) {
@@ -125,57 +61,13 @@ void note_status(server_client_ptr self, const node_id& id,
     resend_held(self);
 }
 
-// A server of a rejected cluster offers nothing.
-void verify_cluster(server_client_ptr self, const node_id& id,
-                    modify_index known_index, server_status& status) {
-  auto& state = self->state;
-  auto& outage = state.outage;
-  const auto& known = outage.cluster.known();
-  // Another server may have reported a later state in the meantime.
-  if (status.history && known.applied != known_index &&
-      status.history->applied < known.applied)
-    status.history.reset();
-  // A server that is behind and has no leader cannot show its cluster.
-  const bool is_unproven = outage.cluster.needs_proof() &&
-                           status.level == service_level::stale_reads &&
-                           known.applied == known_index;
-  const bool was_open = outage.cluster.has_open_change();
-  if (status.history ? !accepts_cluster(state, *status.history)
-                     : outage.cluster.is_rejecting() || is_unproven)
-    status.level = service_level::none;
-  // Anti-entropy then repeats what the empty cluster has denied.
-  if (was_open && !outage.cluster.has_open_change())
-    notify_listeners(self);
-  if (auto server = state.servers.find(id); server != state.servers.end())
-    server->second.proven_until = status.level == service_level::none
-                                      ? instant{}
-                                      : state.time->now() + proof_lifetime;
-  plan_history_check(self);
-  save_soon(self);
-}
-
-void probe_status(server_client_ptr self, const node_id& id, bool is_ping) {
-  auto& state = self->state;
-  const auto known_index = is_ping ? 0 : state.outage.cluster.known().applied;
-  auto receiver = caf::actor_cast<rpc_server_actor>(state.carrier->reach(
-      state.servers.at(id).address, rpc_server_name, io::priority::bulk));
-  auto probe = make_status_probe(known_index);
-  if (!is_ping)
-    seal(probe, {.min_index = state.floor, .server = state.servers.at(id).tag});
-  auto done = [=, sent_at = state.time->now()](server_status status) {
-    if (!is_ping)
-      verify_cluster(self, id, known_index, status);
-    note_status(self, id, status, sent_at);
-  };
-  request(self, receiver, at::call::value, std::move(probe))
-      .then_take(
-          [=](remote_reply& reply) {
-            unseal(reply);
-            if (reply.facts.read_from > 0)
-              self->state.ahead = reply.facts.ahead;
-            done(read_server_status(reply));
-          },
-          [=](caf::error&) { done({}); });
+void test_status(server_client_ptr self, const node_id& id, bool is_ping) {
+  probe_status(self, id, is_ping,
+               [=, sent_at = self->state.time->now()](server_status status) {
+                 if (!is_ping)
+                   verify_cluster(self, id, sent_at, status);
+                 note_status(self, id, status, sent_at);
+               });
 }
 
 void probe_quorum(server_client_ptr self, const node_id& id) {
@@ -214,7 +106,7 @@ void report_outage(server_client_ptr self) {
   const bool is_down = level == service_level::none;
   self->state.store->set_level(level, self->state.time->now());
   outage.are_servers_behind &= level == service_level::stale_reads;
-  if (outage.cluster.known().applied == 0 ||
+  if (!outage.cluster.key() ||
       std::exchange(outage.is_reported, is_down) == is_down)
     return;
   if (!is_down) {
@@ -235,13 +127,16 @@ void suspend_futile_syncs(server_client_ptr self) {
   const auto now = self->state.time->now();
   auto& since = outage.leaderless_since;
   if (self->state.selector.level() == service_level::full ||
-      outage.cluster.known().applied == 0)
+      !outage.cluster.key())
     since.reset();
   else if (!since)
     since = now;
   const bool is_futile = since && now - *since >= election_time;
-  if (std::exchange(outage.suspends_syncs, is_futile) != is_futile)
-    notify_listeners(self);
+  if (std::exchange(outage.suspends_syncs, is_futile) == is_futile)
+    return;
+  notify_listeners(self);
+  outage.must_select_servers = true;
+  tick_soon(self);
 }
 
 void release_parked(server_client_ptr self) {
@@ -302,6 +197,30 @@ bool has_waited_enough(const server_client_state& state,
 
 } // namespace
 
+void probe_status(server_client_ptr self, const node_id& id, bool is_ping,
+                  const std::function<void(server_status)>& done) {
+  auto& state = self->state;
+  const auto& server = state.servers.at(id);
+  auto receiver = caf::actor_cast<rpc_server_actor>(state.carrier->reach(
+      server.address, rpc_server_name, io::priority::bulk));
+  auto probe = make_status_probe();
+  seal(probe,
+       is_ping ? request_terms{.generation = expected_at(state, server)}
+               : request_terms{.min_index = state.floor, .server = server.tag});
+  request(self, receiver, at::call::value, std::move(probe))
+      .then_take(
+          [=](remote_reply& reply) {
+            unseal(reply);
+            const auto status = read_server_status(reply);
+            done(status);
+            if (reply.facts.read_from > 0 && status.cluster &&
+                status.cluster->identity.id.key() ==
+                    self->state.outage.cluster.key())
+              self->state.ahead = reply.facts.ahead;
+          },
+          [=](caf::error&) { done({}); });
+}
+
 bool fail_for_copy(server_client_state& state, server_client_state::job& job) {
   if (!has_copy(state, job))
     return false;
@@ -314,8 +233,7 @@ bool fail_for_copy(server_client_state& state, server_client_state::job& job) {
 
 void start_outage_checks(server_client_ptr self) {
   auto& state = self->state;
-  state.outage.cluster = {state.store->history(),
-                          state.store->settings().outage.reject_other_cluster};
+  state.outage.cluster = state.store->cluster();
   state.outage.join_deadline = state.time->now() + first_join_wait;
   state.floor = state.store->state_index();
   save_soon(self);
@@ -324,6 +242,8 @@ void start_outage_checks(server_client_ptr self) {
 void run_selector(server_client_ptr self) {
   auto& state = self->state;
   const auto now = state.time->now();
+  if (select_servers(self))
+    state.selector.suspect_outage(now, true);
   if (!state.selector.has_servers() && now < state.outage.join_deadline)
     return plan_selector_run(self, state.outage.join_deadline);
   const auto former = state.selector.chosen();
@@ -334,7 +254,7 @@ void run_selector(server_client_ptr self) {
     if (kind == agent::probe_kind::quorum)
       probe_quorum(self, id);
     else
-      probe_status(self, id, kind == agent::probe_kind::ping);
+      test_status(self, id, kind == agent::probe_kind::ping);
   if (std::ranges::count(output.abandoned, former) > 0)
     log::info("agent.client: switching servers, because the current one does "
               "not respond, is behind or has no leader: from={} to={}",
@@ -376,11 +296,6 @@ void check_new_servers(server_client_ptr self) {
   plan_selector_run(self, now + agent::server_selector::probe_spacing);
 }
 
-void on_history_due(server_client_ptr self) {
-  self->state.outage.history_timer.reset();
-  check_servers(self);
-}
-
 bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
   auto& state = self->state;
   auto& outage = state.outage;
@@ -388,10 +303,8 @@ bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
   // The probe of `check_new_servers` precedes the first request.
   if (std::exchange(outage.has_unprobed_servers, false))
     run_selector(self);
-  const bool is_unproven = state.selector.has_servers() &&
-                           outage.cluster.needs_proof() &&
-                           now >= state.chosen().proven_until;
-  if (!state.selector.has_servers() || is_unproven)
+  const bool needs_proof = is_unproven(state);
+  if (!state.selector.has_servers() || needs_proof)
     check_servers(self, state.selector.level() != service_level::none);
   const bool is_down = state.selector.level() == service_level::none;
   if (is_down && has_copy(state, *job)) {
@@ -417,9 +330,9 @@ bool divert(server_client_ptr self, const server_client_state::job_ptr& job) {
   const bool awaits_verdict =
       !state.selector.has_servers() && !is_down &&
       (awaits_join || job->plan.copy != request_plan::copy_state::none);
-  if (is_unproven || awaits_verdict)
+  if (needs_proof || awaits_verdict)
     hold(self, job, outage_error(state));
-  return is_unproven || awaits_verdict;
+  return needs_proof || awaits_verdict;
 }
 
 void rescue_slow_requests(server_client_ptr self) {

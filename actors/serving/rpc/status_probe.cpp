@@ -1,7 +1,7 @@
 #include "actors/serving/rpc/status_probe.hpp"
 
+#include "actors/raft/generation_zero.hpp"
 #include "http/options.hpp"
-#include "protocol/base/strings.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -9,14 +9,16 @@ namespace {
 constexpr const char* status_probe_target = "/v1/status/leader";
 constexpr const char* known_index_header = "X-Praetor-Known-Index";
 constexpr const char* is_current_header = "Current";
+constexpr const char* identity_header = "Cluster";
+constexpr const char* superseded_header = "Superseded";
 constexpr const char* server_status_type = "application/x-praetor-status-1";
 
 } // namespace
 
-remote_request make_status_probe(modify_index known_index) {
+remote_request make_status_probe() {
   return {.method = "GET",
           .target = status_probe_target,
-          .headers = {{known_index_header, std::to_string(known_index)}}};
+          .headers = {{known_index_header, "0"}}};
 }
 
 std::optional<modify_index> known_index_in(const remote_request& request) {
@@ -26,26 +28,20 @@ std::optional<modify_index> known_index_in(const remote_request& request) {
   return index ? std::optional<modify_index>(*index) : std::nullopt;
 }
 
-agent::cluster_history history_of(const storage::state& state) {
-  const auto* key = agent::confirmation_key;
-  agent::cluster_history history{state.applied, state.restored > 0,
-                                 state.shard_for(key).get(key) != nullptr};
-  state.catalog.each_instance("consul", [&](const auto& instance) {
-    if (auto node = state.catalog.node(instance->node))
-      history.servers.push_back(
-          {fnv1a(node->id), std::max(node->modified, instance->modified)});
-    return history.servers.size() < agent::cluster_history::servers_max;
-  });
-  return history;
-}
-
-remote_reply to_reply(const server_status& status) {
+remote_reply to_reply(const server_status& status,
+                      const storage::state& state) {
   remote_reply reply{.status = 200, .content_type = server_status_type};
   reply.headers.push_back({is_current_header, status.is_current ? "1" : "0"});
+  if (status.is_superseded)
+    reply.headers.push_back({superseded_header, "1"});
   byte_writer output(reply.body);
   output.u8(static_cast<std::uint8_t>(status.level));
-  if (status.history)
-    write_history(output, *status.history);
+  if (const auto& cluster = status.cluster) {
+    generation_zero::write_history(output, state, cluster->is_confirmed);
+    if (state.identity)
+      reply.headers.push_back(
+          {identity_header, encode_cluster_identity(cluster->identity)});
+  }
   return reply;
 }
 
@@ -56,9 +52,16 @@ server_status read_server_status(const remote_reply& reply) {
   server_status status{reply.body.starts_with("\"\"") ? stale_reads : full};
   if (reply.content_type == server_status_type) {
     byte_reader input(reply.body);
-    status = {std::min(agent::service_level{input.u8()}, full),
-              agent::read_history(input)};
+    status.level = std::min(agent::service_level{input.u8()}, full);
+    if (const auto history = generation_zero::read_history(input)) {
+      auto identity =
+          model::decode_cluster_identity(header_of(reply, identity_header));
+      status.cluster = {identity ? *std::move(identity) : history->identity(),
+                        history->is_confirmed, status.level == full};
+      status.applied = history->applied;
+    }
   }
+  status.is_superseded = !header_of(reply, superseded_header).empty();
   const auto stated = header_of(reply, is_current_header);
   status.is_current = stated.empty() ? status.level == full : stated == "1";
   return status;

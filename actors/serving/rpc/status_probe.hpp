@@ -1,11 +1,10 @@
 #pragma once
 
 // Asks a server what it can do for a client agent, and which cluster it belongs
-// to. The probe is a request for /v1/status/leader with an additional header,
-// so servers of earlier releases respond too, but without a history.
+// to. The probe is a request for /v1/status/leader with an additional header.
 
 #include "actors/messages/remote.hpp"
-#include "protocol/agent/cluster_history.hpp"
+#include "protocol/agent/cluster_choice.hpp"
 #include "protocol/agent/server_selector.hpp"
 #include "storage/state/store.hpp"
 
@@ -13,20 +12,23 @@ namespace praetor::actors {
 
 struct server_status {
   agent::service_level level = agent::service_level::none;
-  std::optional<agent::cluster_history> history = {};
   /// A server of an earlier release counts as current while it has a leader.
   bool is_current = false;
+  bool is_superseded = false;
+  /// Empty in the response to a ping, and until the server's state has reached
+  /// its generation.
+  std::optional<agent::shown_cluster> cluster = {};
+  modify_index applied = 0; // of the state that names the cluster
 };
 
-/// `known_index` is that of the agent's history. The response has a history
-/// only if the probe is also given a minimum index.
-remote_request make_status_probe(modify_index known_index);
-/// Nothing if the request is not a probe.
+/// The response names the cluster only if the probe is given a minimum index.
+remote_request make_status_probe();
+/// The index that the sender wants a server to reach before it names its
+/// cluster. Nothing if the request is not a probe.
 std::optional<modify_index> known_index_in(const remote_request& request);
 
-agent::cluster_history history_of(const storage::state& state);
-
-remote_reply to_reply(const server_status& status);
+/// `state` must be the one that `status.cluster` is from.
+remote_reply to_reply(const server_status& status, const storage::state& state);
 server_status read_server_status(const remote_reply& reply);
 
 } // namespace praetor::actors

@@ -11,9 +11,13 @@
 namespace praetor::actors {
 namespace {
 
-constexpr std::uint32_t first_answer_file_magic = 0x31414c50; // "PLA1"
-constexpr std::uint32_t answer_file_magic = 0x32414c50;       // "PLA2"
+constexpr int answer_file_format = 3;
 constexpr std::size_t answer_file_bytes_max = std::size_t{256} << 20;
+
+// "PLA" and the digit of the format.
+constexpr std::uint32_t answer_file_magic(int format) {
+  return 0x30414c50U + (static_cast<std::uint32_t>(format) << 24U);
+}
 
 } // namespace
 
@@ -36,10 +40,10 @@ answer_file::answer_file(std::shared_ptr<answer_store> answers,
       directory_(std::move(directory)), read_time_(std::move(read_time)) {}
 
 status answer_file::decode(std::string_view bytes) {
-  const int format =
-      byte_reader(bytes).u32() == first_answer_file_magic ? 1 : 2;
-  auto content = storage::unframe(
-      format == 1 ? first_answer_file_magic : answer_file_magic, bytes);
+  auto format = answer_file_format;
+  while (format > 1 && byte_reader(bytes).u32() != answer_file_magic(format))
+    --format;
+  auto content = storage::unframe(answer_file_magic(format), bytes);
   if (!content)
     return content.failure();
   byte_reader input(*content);
@@ -82,7 +86,7 @@ result<std::size_t> answer_file::save() {
   output.svarint(now.since_boot.count());
   output.svarint(now.since_epoch.count());
   answers_->encode(bytes, now.steady);
-  bytes = storage::frame(answer_file_magic, bytes);
+  bytes = storage::frame(answer_file_magic(answer_file_format), bytes);
   auto written =
       storage::replace_file(*disk_, directory_, answer_file_name, bytes);
   process_jobs().report(data_dir_job, written, answer_file_name);

@@ -12,7 +12,7 @@
 
 #include "actors/config/outage_settings.hpp"
 #include "actors/serving/store/copy_table.hpp"
-#include "protocol/agent/cluster_history.hpp"
+#include "protocol/agent/cluster_choice.hpp"
 #include "protocol/agent/server_selector.hpp"
 #include "protocol/notices/follower.hpp"
 
@@ -182,8 +182,9 @@ public:
                 instant now);
   /// The highest index that a response has come from.
   modify_index state_index() const;
-  agent::cluster_history history() const;
-  void set_history(agent::cluster_history history);
+  /// The cluster that the copies and their indexes are from.
+  agent::cluster_choice cluster() const;
+  void set_cluster(const agent::cluster_choice& choice);
   unsaved_change unsaved() const;
   void mark(unsaved_change change);
   std::size_t bytes() const;
@@ -309,7 +310,7 @@ private:
     std::weak_ptr<const view_content> content;
   } last_reply_;
 
-  agent::cluster_history history_;
+  agent::cluster_choice cluster_;
   unsaved_change unsaved_ = unsaved_change::none;
 };
 

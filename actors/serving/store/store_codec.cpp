@@ -2,6 +2,7 @@
 
 #include "actors/serving/store/answer_store.hpp"
 
+#include "actors/raft/generation_zero.hpp"
 #include "dns/replay.hpp"
 #include "http/replies.hpp"
 
@@ -40,6 +41,17 @@ struct saved_content {
 
 span read_span(byte_reader& input) {
   return std::clamp(span(input.svarint()), {}, saved_time_max);
+}
+
+std::optional<agent::cluster_choice> read_cluster(byte_reader& input,
+                                                  int format) {
+  if (format >= 3)
+    return agent::cluster_choice::read(input);
+  const auto history = generation_zero::read_history(input);
+  if (!history)
+    return std::nullopt;
+  return history->applied > 0 ? agent::cluster_choice::unnamed()
+                              : agent::cluster_choice();
 }
 
 void write_content(byte_writer& output, view_content_ptr content) {
@@ -160,7 +172,7 @@ void answer_store::encode(std::string& bytes, instant now) {
   std::vector<view_content_ptr> contents;
   std::unique_lock lock(mutex_);
   unsaved_ = unsaved_change::none;
-  write_history(output, history_);
+  cluster_.write(output);
   output.varint(state_index_);
   output.boolean(outage_start_ || !heard_at_);
   auto forgotten = shown_forgotten_;
@@ -265,10 +277,10 @@ status answer_store::decode(std::string_view bytes, int format,
                             instant encoded_at, instant now) {
   std::unique_lock lock(mutex_);
   byte_reader input(bytes);
-  auto history = agent::read_history(input);
+  auto cluster = store_format::read_cluster(input, format);
   state_index_ = input.varint();
   const bool was_in_outage = format == 1 || input.boolean();
-  if (!history ||
+  if (!cluster ||
       !decode_copies(input, format, encoded_at,
                      now - encoded_at <=
                          (was_in_outage ? store_format::outage_restart_time
@@ -277,7 +289,7 @@ status answer_store::decode(std::string_view bytes, int format,
     clear();
     return fail(errc::corrupt, "its content is malformed");
   }
-  history_ = *std::move(history);
+  cluster_ = *std::move(cluster);
   must_review_ = true;
   return {};
 }
@@ -287,18 +299,15 @@ modify_index answer_store::state_index() const {
   return state_index_;
 }
 
-agent::cluster_history answer_store::history() const {
+agent::cluster_choice answer_store::cluster() const {
   const std::scoped_lock lock(mutex_);
-  return history_;
+  return cluster_;
 }
 
-void answer_store::set_history(agent::cluster_history history) {
+void answer_store::set_cluster(const agent::cluster_choice& choice) {
   const std::scoped_lock lock(mutex_);
-  if (history.servers != history_.servers ||
-      history.applied < history_.applied ||
-      history.applied > history_.applied + (history_.applied / 8))
+  if (std::exchange(cluster_, choice) != choice)
     unsaved_ = unsaved_change::content;
-  history_ = std::move(history);
 }
 
 unsaved_change answer_store::unsaved() const {

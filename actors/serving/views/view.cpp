@@ -300,7 +300,10 @@ void agent_view::on_shared_reply(const pending_fetch& fetch,
     response.age = reply.source->age;
   }
   respond([&](client& waiting) {
-    bool is_due = is_for_all || reply.index > waiting.index ||
+    // The leader has never issued an index beyond that of its latest change.
+    const bool is_unissued =
+        !is_timeout && !query_.allows_stale && reply.index < waiting.index;
+    bool is_due = is_for_all || reply.index > waiting.index || is_unissued ||
                   waiting.deadline <= waited_until;
     return waiting.is_covered && is_due ? std::optional(response)
                                         : std::nullopt;

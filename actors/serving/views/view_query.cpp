@@ -155,6 +155,7 @@ std::optional<view_query> view_query_of(const http::request& request,
   view_query query;
   query.mode = *mode;
   query.is_for_proxy = is_from_proxy;
+  query.allows_stale = options->level == http::consistency::stale;
   query.limits = options->limits;
   if (options->max_stale > span{} && !is_from_proxy)
     for (auto* limit : {&query.limits.max_age, &query.limits.stale_if_error})

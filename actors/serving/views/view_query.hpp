@@ -28,6 +28,7 @@ struct view_query {
   std::string datacenter;  // empty: the local one
   bool is_for_dns = false; // the body is also stored as records
   bool is_for_proxy = false;
+  bool allows_stale = false;
   /// Filled in only after a cache miss; see `fetch_target`.
   remote_request request;
   client_id client{}; // set only after a cache miss

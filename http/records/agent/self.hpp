@@ -37,6 +37,8 @@ struct raft_stats {
   std::uint64_t snapshot_term = 0;
   std::optional<span> since_leader_contact; // empty if there never was any
   std::vector<peer> configuration;
+  std::uint64_t cluster_id = 0; // 0: none was committed yet
+  std::uint64_t generation = 0;
 };
 
 struct self_info {

@@ -44,6 +44,8 @@ struct peering {
   std::vector<std::string> manual_addresses;
   modify_index created = 0;
   modify_index modified = 0;
+  /// On the acceptor: `hello::generation` of the latest stream.
+  std::uint64_t dialer_generation = 0;
 
   bool is_dialer() const { return !peer_id.empty(); }
   bool operator==(const peering&) const = default;

@@ -7,12 +7,33 @@
 
 namespace praetor::model {
 
+/// Set in the byte of the state if the dialer's generation follows it.
+inline constexpr unsigned peering_generation_bit = 0x40;
+
+inline void peering_head(archive::writer& a, const peering_state& state,
+                         const std::uint64_t& generation) {
+  a.number(static_cast<unsigned>(state) |
+           (generation != 0 ? peering_generation_bit : 0));
+  if (generation != 0)
+    a.number(generation);
+}
+
+inline void peering_head(archive::reader& a, peering_state& state,
+                         std::uint64_t& generation) {
+  const unsigned head = a.in.u8();
+  state = static_cast<peering_state>(head & ~peering_generation_bit);
+  a.bad = a.bad || state > peering_state_last;
+  if ((head & peering_generation_bit) != 0)
+    a.number(generation);
+}
+
 template <class V, is_a<peering> T>
 void describe(V& v, T& x) {
   auto& [id, name, meta, state, secrets, datacenter, last_contact, peer_id,
-         roots, server_name, addresses, manual, created, modified] = x;
+         roots, server_name, addresses, manual, created, modified, generation] =
+      x;
   auto& [establishment, pending, active] = secrets;
-  v.a.small(state, peering_state_last);
+  peering_head(v.a, state, generation);
   in_order(v.a, id, name, meta, establishment, pending, active, datacenter,
            last_contact, peer_id, roots, server_name, addresses, manual,
            created, modified);

@@ -214,11 +214,4 @@ bool is_removed(const catalog_table& in, const std::string& node,
   return found != server->meta->end() && found->second == id;
 }
 
-bool has_strangers(const catalog_table& in) {
-  auto servers = server_instances(in);
-  return std::any_of(servers.begin(), servers.end(), [](auto& one) {
-    return one->meta && one->meta->contains(other_cluster_tag);
-  });
-}
-
 } // namespace praetor::storage

@@ -12,9 +12,8 @@ namespace praetor::storage {
 /// Clients look for them.
 inline constexpr const char* alive_check = "serfHealth";
 inline constexpr const char* server_service = "consul";
-/// In the metadata of that service: the server is no member of this cluster.
-inline constexpr const char* other_cluster_tag = "other_cluster";
-/// In the same metadata: the ID of a server that an operator removed from Raft.
+/// In the metadata of that service: the ID of a server that an operator removed
+/// from Raft.
 inline constexpr const char* removed_tag = "removed_from_raft";
 
 /// A service's token chooses the IDs of its checks, so only a check of the node
@@ -74,8 +73,5 @@ std::optional<model::command> to_record_removal(const catalog_table& in,
 /// Whether that record exists. It ends when the server fails or leaves.
 bool is_removed(const catalog_table& in, const std::string& node,
                 const node_id& id);
-
-/// Whether the catalogue has servers that belong to another cluster.
-bool has_strangers(const catalog_table& in);
 
 } // namespace praetor::storage

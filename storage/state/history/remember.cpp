@@ -77,6 +77,7 @@ memory::memory(state& on, modify_index at, const model::command& command,
   is_active_ = is_remembered(on, at, when);
   bounds_ = on.journal.bounds();
   restored_ = on.restored;
+  is_recovery_ = std::holds_alternative<model::generation_begin>(command);
   if (!is_active_)
     return;
   when_.at = time_of(on.journal, when);
@@ -215,7 +216,7 @@ void memory::note(state& on, const catalog_edits& edits,
   }
   // Without a journal there is no time to note them with.
   note_keys(changes, at_, is_active_ ? when_ : model::stamp(), found_);
-  if (on.restored != restored_)
+  if (on.restored != restored_ && !is_recovery_)
     return begin_anew(on);
   if (!is_active_)
     return;

@@ -58,6 +58,7 @@ private:
   journal_bounds bounds_;
   std::optional<model::roster> roster_; // if the command may change it
   modify_index restored_ = 0;
+  bool is_recovery_ = false; // unlike a restore, it keeps the history
   std::vector<model::change> found_;
 };
 

@@ -57,7 +57,10 @@ private:
                        std::to_string(newest_index(now_)));
     if (!now_.journal.is_kept())
       return fail(errc::not_found, "the change history is disabled");
-    if (request_.at < std::max(now_.journal.begins_after(), now_.restored))
+    // A history that a restore has begun does not describe the state before it.
+    const auto begins_after = now_.journal.begins_after();
+    if (request_.at <
+        begins_after + (begins_after + 1 == now_.restored ? 1 : 0))
       return fail(errc::not_found,
                   "the change history does not reach back to index " + index);
     return {};

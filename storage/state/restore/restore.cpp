@@ -1,6 +1,7 @@
 // Replaces the state by another one, which arrives through the log in parts.
 // Each part is decoded when it is applied, so the last one only swaps states.
 
+#include "protocol/model/cluster_identity.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/enrollment/table.hpp"
 
@@ -82,6 +83,11 @@ void take_over(state& on, modify_index at, state made) {
   made.migration = on.migration;
   // A rehearsal must not start to write to the location of production.
   made.backup_policy = on.backup_policy;
+  // The servers keep their generation, which now continues that of the backup.
+  const auto source = std::exchange(made.identity, nullptr);
+  if (on.identity)
+    made.identity = std::make_shared<const model::cluster_identity>(
+        restored(*on.identity, source ? *source : model::cluster_identity{}));
   // An archive without an autopilot configuration leaves the current one in
   // place.
   if (!made.autopilot)

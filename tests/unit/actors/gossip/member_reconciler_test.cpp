@@ -1,5 +1,6 @@
 #include "actors/gossip/member_reconciler.hpp"
 
+#include "actors/raft/generation.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
@@ -27,12 +28,24 @@ gossip::member make_member(const std::string& name, bool server,
   return one;
 }
 
-/// Reaches any server's Raft peer, which says what `said` has for its address.
+/// Reaches any server. It reports what `reports` has for its address, or else
+/// that it knows no generations. Its Raft peer says what `said` has.
 class fake_carrier final : public io::carrier {
 public:
   explicit fake_carrier(tests::actor_world& world) : world_(world) {}
-  caf::actor reach(const std::string& address, caf::atom_value,
+  caf::actor reach(const std::string& address, caf::atom_value name,
                    io::priority) override {
+    if (name == generation_source_name)
+      return caf::actor_cast<caf::actor>(
+          world_.stand_in<generation_source_actor>(
+              [this, address](caf::event_based_actor*) {
+                return caf::message_handler{
+                    [this, address](at::read) -> caf::result<std::string> {
+                      if (!reports.contains(address))
+                        return caf::sec::remote_lookup_failed;
+                      return encode(reports.at(address));
+                    }};
+              }));
     return caf::actor_cast<caf::actor>(world_.stand_in<raft_peer_actor>(
         [this, address](caf::event_based_actor*) {
           return caf::message_handler{
@@ -47,6 +60,7 @@ public:
   void stop() override {}
 
   std::map<std::string, cluster_view> said;
+  std::map<std::string, raft::generation_report> reports;
 
 private:
   tests::actor_world& world_;
@@ -62,8 +76,9 @@ struct keeper_fixture {
   std::size_t reached = 0;
   member_reconciler_actor keeper;
 
-  gossip::tag_map said; // of ourselves
-  int failures = 0;     // of the node
+  gossip::tag_map said;  // of ourselves
+  int failures = 0;      // of the node
+  node_id superseded_by; // on its disk
 
   cluster_view view;                // Raft's configuration
   std::vector<std::string> changes; // of it
@@ -80,6 +95,11 @@ struct keeper_fixture {
     parts->readers = raft.readers;
     parts->time = &world.time;
     parts->carrier = &carrier;
+    parts->save_superseded = [this](const node_id& voter) {
+      superseded_by = voter;
+      return status();
+    };
+    raft.readers->raft.set_generation(0);
     parts->wanted = std::move(wanted);
     parts->wanted.retry_max = 1s;
     parts->wanted.give_up = [this] { ++failures; };
@@ -134,6 +154,9 @@ struct keeper_fixture {
     one.healthy = healthy;
     one.stable_for = stable_for;
     view.servers.push_back(one);
+    auto published = *raft.readers->raft.current_leadership();
+    published.servers[one.id].is_voter = true;
+    raft.readers->raft.set_leadership(published);
   }
   void news(change what, const gossip::member& who) {
     world.tell(keeper, at::report::value,
@@ -397,7 +420,7 @@ server_view voter(const node_id& id) {
 }
 
 TEST_CASE_FIXTURE(keeper_fixture, "a server of another cluster is not added, "
-                                  "and the catalogue says so") {
+                                  "and stays out of the catalog") {
   know("me", true, 1min);
   carrier.said["10.0.0.3:8300"].servers = {voter("id-lone")};
   carrier.said["10.0.0.4:8300"].servers = {voter("id-me"), voter("id-gone")};
@@ -408,28 +431,90 @@ TEST_CASE_FIXTURE(keeper_fixture, "a server of another cluster is not added, "
   REQUIRE(!changes.empty());
   for (auto& one : changes) // this Raft peer adds nobody
     CHECK(one == "add id-back");
-  CHECK(catalog().service("one", "consul")->meta->count("other_cluster") == 1);
-  CHECK(catalog().service("back", "consul")->meta->count("other_cluster") == 0);
+  CHECK_FALSE(catalog().node("one"));
+  CHECK(catalog().service("back", "consul"));
+  CHECK(raft.readers->raft.foreign_servers()->servers.size() == 1);
   // It was emptied and has begun anew under its old id.
   carrier.said["10.0.0.3:8300"] = {};
   world.pass(3 * autopilot_interval);
-  CHECK(catalog().service("one", "consul")->meta->count("other_cluster") == 0);
+  CHECK(catalog().service("one", "consul"));
+  CHECK(raft.readers->raft.foreign_servers()->servers.empty());
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "a server that does not know its cluster yet "
-                                  "is added when it has had time to find out") {
-  know("me", true, 1min);
-  auto unsure = voter("id-old");
-  unsure.votes = false;
-  carrier.said["10.0.0.3:8300"].servers = {unsure};
-  lead(true);
-  news(change::joined, make_member("old", true));
-  world.pass(3 * autopilot_interval);
-  CHECK(changes.empty());
-  world.pass(5 * autopilot_interval);
-  REQUIRE(!changes.empty());
-  for (auto& one : changes) // this Raft peer adds nobody
-    CHECK(one == "add id-old");
+/// The voter "s1" has been at 10.0.0.2, and is about to show another log.
+struct recovery_fixture : keeper_fixture {
+  const model::cluster_identity child = model::recovered({}, 11);
+
+  recovery_fixture() {
+    lead(true);
+    for (const auto* name : {"me", "s1"}) {
+      know(name, true, 1min);
+      news(change::joined, make_member(name, true));
+    }
+    lead(false);
+  }
+
+  void show(const std::string& name, const std::string& host,
+            const model::cluster_identity& identity) {
+    auto member = make_member(name, true);
+    member.at.host = host;
+    member.tags = gossip::pack_tags(gossip::merge_tags(
+        member.tags, {{"gen", model::format_identifier(identity.id.key())}}));
+    carrier.reports[host + ":8300"] = {"id-" + name, identity.id.generation,
+                                       identity};
+    news(change::updated, member);
+    world.pass(2 * claim_interval);
+  }
+
+  bool has_stopped() {
+    CHECK(raft.readers->raft.is_superseded() == !superseded_by.empty());
+    return !superseded_by.empty();
+  }
+};
+
+TEST_CASE_FIXTURE(recovery_fixture, "a recovered voter stops a server until it "
+                                    "returns with its former data") {
+  show("s1", "10.0.0.2", child);
+  CHECK(has_stopped());
+  CHECK(said.at("gen") == "ffffffffffffffff");
+  carrier.said["10.0.0.2:8300"].servers = {voter("id-me")};
+  show("s1", "10.0.0.2", {});
+  CHECK_FALSE(has_stopped());
+}
+
+TEST_CASE_FIXTURE(recovery_fixture, "so does one that has moved, or that "
+                                    "gossip does not report") {
+  SUBCASE("moved") {
+    carrier.reports["10.0.0.2:8300"] = {"id-other"};
+    show("s1", "10.0.0.9", child);
+  }
+  SUBCASE("not reported") {
+    carrier.reports["10.0.0.2:8300"] = {"id-s1", 11, child};
+    news(change::reaped, make_member("s1", true, member_status::failed));
+    world.pass(2 * claim_interval);
+  }
+  CHECK(has_stopped());
+}
+
+TEST_CASE_FIXTURE(recovery_fixture, "nothing else stops a server") {
+  SUBCASE("a recovered copy of a live voter") {
+    carrier.said["10.0.0.2:8300"].servers = {voter("id-me")};
+    show("s1", "10.0.0.9", child);
+  }
+  SUBCASE("a recovered server that is no voter") {
+    show("s2", "10.0.0.9", child);
+  }
+  SUBCASE("a restored copy with the ID of a voter") {
+    show("s1", "10.0.0.2", model::restored({{8, 20}}, {}));
+  }
+  SUBCASE("a tag that the voter does not confirm") {
+    auto member = make_member("s1", true);
+    member.tags =
+        gossip::pack_tags(gossip::merge_tags(member.tags, {{"gen", "0b"}}));
+    news(change::updated, member);
+    world.pass(2 * claim_interval);
+  }
+  CHECK_FALSE(has_stopped());
 }
 
 TEST_CASE("a node ends that reaches nobody whom it had to join at its start") {

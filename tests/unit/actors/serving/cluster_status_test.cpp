@@ -41,12 +41,13 @@ storage::state state_with_first() {
 struct scene {
   storage::state state = state_with_first();
   cluster_view seen;
+  server_list foreign;
   std::chrono::system_clock::time_point now{1'000'000s};
 
   http::rendered_ptr health(
       http::agent::health_form form = http::agent::health_form::health) const {
-    return http::render_cluster_health(assess_cluster(seen, state), form, now,
-                                       false);
+    return http::render_cluster_health(assess_cluster(seen, state, foreign),
+                                       form, now, false);
   }
 };
 
@@ -78,17 +79,7 @@ TEST_CASE_FIXTURE(scene, "health tells when each server became as it is") {
 
 TEST_CASE_FIXTURE(scene, "a member that belongs to another cluster is seen, "
                          "and makes the cluster unhealthy") {
-  model::catalog_register other;
-  other.node.id = "b";
-  other.node.name = "n2";
-  other.node.address = "10.0.0.2";
-  other.service.emplace();
-  other.service->id = other.service->name = "consul";
-  other.checks = {{.id = "serfHealth"}};
-  other.service->port = 8300;
-  other.service->meta = model::string_map{{"other_cluster", "true"}};
-  model::change_set changes;
-  (void)apply(state, 2, other, changes);
+  foreign.servers = {{.id = "b", .name = "n2", .address = "10.0.0.2:8300"}};
   seen.servers = {server(first, true, true)};
   auto answer = health();
   CHECK(answer->status == 429);

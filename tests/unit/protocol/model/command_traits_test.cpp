@@ -49,6 +49,7 @@ TEST_CASE("released commands keep their tag, fence and timer") {
   expect_row(floor_shrink{}, 58, false);
   expect_row(backup_policy_set{}, 61, false);
   expect_row(login_home_set{}, 56, false);
+  expect_row(generation_begin{}, 63, false);
 }
 
 TEST_CASE(

@@ -1,4 +1,4 @@
-#include "protocol/raft/origin.hpp"
+#include "protocol/raft/autopilot.hpp"
 
 #include <doctest/doctest.h>
 
@@ -51,17 +51,6 @@ TEST_CASE("a member of another cluster is not added, and goes if it was") {
   REQUIRE(change);
   CHECK(change->kind == change_kind::remove);
   CHECK(change->who == "d");
-}
-
-TEST_CASE("whose cluster has a voter of ours, or has none, belongs to us") {
-  CHECK(origin_of({{}, false}, three) == origin::welcome);
-  CHECK(origin_of({{}, true}, three) == origin::unclear);
-  CHECK(origin_of({{"c", "x"}, true}, three) == origin::welcome);
-  CHECK(origin_of({{"x"}, true}, three) == origin::other_cluster);
-  // Who follows us does not vouch for others.
-  auto known = three;
-  known.push_back({"d", false, false, true, 1min});
-  CHECK(origin_of({{"d"}, true}, known) == origin::other_cluster);
 }
 
 TEST_CASE("whoever has left goes at once, the leader itself excepted") {

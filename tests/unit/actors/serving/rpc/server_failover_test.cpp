@@ -32,8 +32,8 @@ struct fake_server {
           auto promise = self->make_response_promise<remote_reply>();
           if (known_index_in(request)) {
             ++status_probes;
-            promise.deliver(
-                to_reply({agent::service_level::full, {}, is_current}));
+            promise.deliver(to_reply({agent::service_level::full, is_current},
+                                     storage::state()));
             return promise;
           }
           ++requests;

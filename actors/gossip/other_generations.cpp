@@ -1,0 +1,339 @@
+// Finds the servers in the gossip pool that have another Raft log. A tag only
+// prompts the question; every decision rests on what the server itself responds
+// over the server link.
+
+#include "actors/base/log_line.hpp"
+#include "actors/config/node_settings.hpp"
+#include "actors/gossip/member_reconciler.hpp"
+#include "actors/gossip/member_tags.hpp"
+#include "actors/messages/common_jobs.hpp"
+#include "actors/raft/generation.hpp"
+#include "actors/raft/generation_zero.hpp"
+#include "actors/raft/peer.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/server/server.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+using raft::log_relation;
+using relation_handler = std::function<void(std::optional<log_relation>)>;
+
+constexpr job_kind foreign_server_job{
+    .name = "foreign-server",
+    .problem =
+        "A server of another cluster has joined the gossip pool, as seen",
+    .advice = "Both clusters still have their own data. Stop the server that "
+              "does not belong here, and correct its retry_join and bootstrap "
+              "settings. To add it to this cluster without its data, run "
+              "there: praetor recover -rejoin DATA_DIR",
+    .level = health::severity::error,
+    .grace = {}};
+
+constexpr job_kind former_server_job{
+    .name = "former-server",
+    .problem =
+        "A server from before a recovery or a restore is running, as seen",
+    .advice = "The cluster ignores it. Stop it. To add it as a new server, run "
+              "there: praetor recover -rejoin DATA_DIR. If its data is the "
+              "better one, first run 'praetor doctor' there.",
+    .level = health::severity::error,
+    .grace = {}};
+
+constexpr job_kind superseded_job{
+    .name = "superseded",
+    .problem = "A recovery of another server has stopped all service",
+    .advice = "Stop these servers, choose, and start them again. To keep the "
+              "recovered cluster, run on each: praetor recover -rejoin "
+              "DATA_DIR. To keep their data instead, stop the recovered "
+              "servers and run that command there. Then run on each of these: "
+              "rm DATA_DIR/raft/superseded, and once they have a leader: "
+              "praetor kv put praetor/cluster-confirmed",
+    .level = health::severity::error,
+    .grace = {}};
+
+std::uint64_t own_key(const member_reconciler_state& state) {
+  return generation_key_of(*state.readers,
+                           *state.readers->state.newest().shared());
+}
+
+bool is_voter(const member_reconciler_state& state, const node_id& id) {
+  const auto raft = state.readers->raft.current_leadership();
+  const auto server = raft->servers.find(id);
+  return server != raft->servers.end() && server->second.is_voter;
+}
+
+bool may_have_other_log(const member_reconciler_state& state,
+                        const gossip::member& member) {
+  return state.carrier && state.raft && state.readers->raft.generation() &&
+         member.status == gossip::member_status::alive &&
+         member.name != state.node_name &&
+         record_of(member).generation_key != own_key(state);
+}
+
+// For a server that names no cluster.
+void ask_members(member_reconciler_ptr self, const std::string& address,
+                 const node_id& id, const relation_handler& done) {
+  auto peer = caf::actor_cast<raft_peer_actor>(
+      self->state.carrier->reach(address, raft_name, io::priority::control));
+  request(self, peer, at::members::value, true)
+      .then(
+          [=](const cluster_view& view) {
+            const auto& shared = *self->state.readers;
+            const auto relation = raft::relation_of(
+                {id, 0}, report_generation(shared, self->state.id));
+            done(relation != log_relation::unnamed
+                     ? relation
+                     : generation_zero::relation_by_members(
+                           view, *shared.raft.current_leadership()));
+          },
+          [=](caf::error&) { done(std::nullopt); });
+}
+
+// Reports nothing unless the server with this ID responds at the address.
+void ask_relation(member_reconciler_ptr self, const std::string& address,
+                  const node_id& id, const relation_handler& done) {
+  auto source =
+      caf::actor_cast<generation_source_actor>(self->state.carrier->reach(
+          address, generation_source_name, io::priority::control));
+  request(self, source, at::read::value)
+      .then(
+          [=](const std::string& bytes) {
+            const auto report = raft::decode_generation_report(bytes);
+            if (!report || report->server != id)
+              return done(std::nullopt);
+            const auto relation = raft::relation_of(
+                *report,
+                report_generation(*self->state.readers, self->state.id));
+            if (relation == log_relation::unnamed)
+              return ask_members(self, address, id, done);
+            done(relation);
+          },
+          [=](caf::error& cause) {
+            if (cause == caf::sec::remote_lookup_failed)
+              return ask_members(self, address, id, done);
+            done(std::nullopt);
+          });
+}
+
+void report_superseded(member_reconciler_state& state) {
+  const auto& voter = state.superseded_by;
+  const auto node =
+      state.readers->state.newest().shared()->catalog.node_by_id(voter);
+  state.readers->jobs.set_problem(
+      superseded_job, voter.empty() ? ""
+                                    : (node ? node->name : voter) +
+                                          " was recovered without them; "
+                                          "DATA_DIR is " +
+                                          state.data_dir);
+}
+
+void set_superseded(member_reconciler_state& state, const node_id& voter) {
+  if (std::exchange(state.superseded_by, voter) == voter)
+    return;
+  state.readers->raft.set_superseded(!voter.empty());
+  state.readers->jobs.report(data_dir_job, state.save_superseded(voter),
+                             superseded_file_name);
+  report_superseded(state);
+  if (voter.empty())
+    log::warn("agent.server: serving again, because the recovered server has "
+              "returned with its data from before the recovery");
+  else
+    log::error("agent.server: stopped serving, because a voter was recovered "
+               "without this server: voter={}. Its data is unchanged; run "
+               "'praetor doctor' for the next steps",
+               voter);
+}
+
+// Where the server was when this log last noted it; empty if that is unknown.
+std::string recorded_address(const member_reconciler_state& state,
+                             const node_id& id) {
+  const auto newest = state.readers->state.newest();
+  if (const auto node = newest->catalog.node_by_id(id))
+    if (auto instance = storage::server_instance(newest->catalog, node->name))
+      return host_and_port(node->address, instance->port);
+  const auto& roster = newest->journal.roster().servers;
+  const auto listed = std::ranges::find(roster, id, &model::raft_server::id);
+  return listed == roster.end() ? std::string() : listed->address;
+}
+
+// Gossip may lead to a recovered copy of the voter's data directory. The voter
+// then still responds at its recorded address.
+void stop_unless_copy(member_reconciler_ptr self, const server_record& voter) {
+  const auto address = recorded_address(self->state, voter.id);
+  if (address.empty() || address == voter.address)
+    return set_superseded(self->state, voter.id);
+  ask_relation(
+      self, address, voter.id, [=](std::optional<log_relation> original) {
+        if (original != log_relation::same && self->state.superseded_by.empty())
+          set_superseded(self->state, voter.id);
+      });
+}
+
+// A voter that gossip does not report may have been recovered, and have dropped
+// this server from its own pool.
+std::vector<server_record>
+servers_to_ask(const member_reconciler_state& state) {
+  std::vector<server_record> servers;
+  std::set<node_id> live{state.id};
+  for (const auto& [name, member] : state.server_members) {
+    if (member.status != gossip::member_status::alive)
+      continue;
+    auto server = record_of(member);
+    live.insert(server.id);
+    if (may_have_other_log(state, member) || server.id == state.superseded_by ||
+        (state.leads && !is_voter(state, server.id)))
+      servers.push_back(std::move(server));
+  }
+  const auto raft = state.readers->raft.current_leadership();
+  for (const auto& [id, server] : raft->servers)
+    if (server.is_voter && !live.contains(id))
+      if (auto address = recorded_address(state, id); !address.empty())
+        servers.push_back({.id = id, .address = std::move(address)});
+  return servers;
+}
+
+void on_relation(member_reconciler_ptr self, const server_record& server,
+                 log_relation relation) {
+  auto& state = self->state;
+  const auto claim = state.claims.find(server.id);
+  if (claim == state.claims.end())
+    return;
+  if (std::exchange(claim->second.relation, relation) != relation &&
+      !server.name.empty())
+    state.dirty.insert(server.name);
+  if (relation == log_relation::same && server.id == state.superseded_by)
+    set_superseded(state, {});
+  if (relation == log_relation::later && state.superseded_by.empty() &&
+      is_voter(state, server.id))
+    stop_unless_copy(self, server);
+}
+
+void log_foreign_server(const member_reconciler_state& state,
+                        const server_record& server, server_claim& claim) {
+  if (!state.leads || state.time->now() < claim.report_due)
+    return;
+  claim.report_due = state.time->now() + stranger_report_interval;
+  log::error("agent.server: failed to add a server, because it belongs to "
+             "{}: server={} address={}. Its data is unchanged. To add it to "
+             "this cluster, stop it, run 'praetor recover -rejoin' on its "
+             "data_dir, and start it without bootstrap or bootstrap_expect = 1",
+             claim.relation == log_relation::earlier ? "an earlier generation"
+                                                     : "another cluster",
+             server.name, server.address);
+}
+
+void report_foreign_servers(member_reconciler_state& state) {
+  server_list foreign;
+  std::string former_names;
+  std::string other_names;
+  for (const auto& [name, member] : state.server_members) {
+    const auto claim = state.claims.find(tag(member, "id"));
+    if (member.status != gossip::member_status::alive ||
+        claim == state.claims.end() || !claim->second.is_foreign())
+      continue;
+    foreign.servers.push_back(record_of(member));
+    log_foreign_server(state, foreign.servers.back(), claim->second);
+    auto& names = claim->second.relation == log_relation::earlier ? former_names
+                                                                  : other_names;
+    names += (names.empty() ? "" : ", ") + name;
+  }
+  auto& shared = *state.readers;
+  shared.raft.set_foreign_servers(std::move(foreign));
+  shared.jobs.set_problem(former_server_job, former_names);
+  shared.jobs.set_problem(foreign_server_job,
+                          state.superseded_by.empty() ? other_names : "");
+  report_superseded(state);
+}
+
+} // namespace
+
+void watch_for_recovery(member_reconciler_parts& parts, const server& core,
+                        const std::string& data_dir,
+                        std::shared_ptr<storage::disk> disk) {
+  parts.data_dir = data_dir;
+  parts.superseded_by = core.superseded_by;
+  parts.save_superseded = [data_dir,
+                           disk = std::move(disk)](const node_id& voter) {
+    // Without a data directory, a restart loses the log too.
+    return data_dir.empty() ? status()
+                            : save_superseded(*disk, data_dir, voter);
+  };
+}
+
+void add_generation_tag(const member_reconciler_state& state,
+                        gossip::tag_map& changes) {
+  const auto own = state.members.find(state.node_name);
+  const auto key =
+      state.superseded_by.empty() ? own_key(state) : superseded_key;
+  if (own == state.members.end() || key == 0)
+    return;
+  changes[generation_tag] = model::format_identifier(key);
+  // Feature gates depend on the other tags.
+  if (gossip::pack_tags(gossip::merge_tags(own->second.tags, changes)).size() >
+      gossip::tags_bytes_max)
+    changes[generation_tag].clear();
+}
+
+void review_generations(member_reconciler_ptr self,
+                        const std::function<void()>& heard) {
+  auto& state = self->state;
+  if (!state.carrier || !state.raft || !state.readers->raft.generation())
+    return;
+  auto former_claims = std::exchange(state.claims, {});
+  for (const auto& server : servers_to_ask(state)) {
+    auto& claim = state.claims[server.id] = former_claims[server.id];
+    if (state.time->now() < claim.due)
+      continue;
+    claim.due = state.time->now() + claim_interval;
+    ask_relation(self, server.address, server.id,
+                 [=](std::optional<log_relation> relation) {
+                   if (!relation)
+                     return;
+                   on_relation(self, server, *relation);
+                   heard();
+                 });
+  }
+  report_foreign_servers(state);
+}
+
+void mark_other_generations(const member_reconciler_state& state,
+                            const std::vector<raft::known_server>& known,
+                            std::vector<raft::seen_server>& seen) {
+  if (!state.carrier)
+    return;
+  for (auto& server : seen) {
+    // A server that votes or follows has this log.
+    const bool is_settled = std::ranges::any_of(known, [&](const auto& member) {
+      return member.id == server.id &&
+             (member.is_self || member.votes || member.healthy);
+    });
+    if (server.state != raft::seen_server::presence::alive || is_settled)
+      continue;
+    const auto claim = state.claims.find(server.id);
+    const bool has_responded =
+        claim != state.claims.end() && claim->second.relation;
+    server.is_of_other_cluster = has_responded && claim->second.is_foreign();
+    server.stays_out |= !has_responded || server.is_of_other_cluster;
+  }
+}
+
+bool hide_other_generation(const member_reconciler_state& state,
+                           const gossip::member& member,
+                           storage::member_view& view) {
+  if (!view.is_server || view.state != storage::presence::alive)
+    return true;
+  const auto claim = state.claims.find(view.id);
+  if (claim == state.claims.end() || !claim->second.relation)
+    return !may_have_other_log(state, member);
+  if (!claim->second.is_foreign())
+    return true;
+  view.state = storage::presence::gone;
+  const auto node =
+      state.readers->state.newest().shared()->catalog.node(member.name);
+  return node && node->id == view.id && !is_voter(state, view.id);
+}
+
+} // namespace praetor::actors
