@@ -69,9 +69,9 @@ def overlap(binary):
         put_template(node).ok()
 
 
-@test("doctor reports a stored template whose rules overlap")
-def stored_overlap(binary, home, released):
-    node = start_with_acls(released, "-server", "-bootstrap", data_dir=home,
+@test("doctor reports a stored template whose rules overlap", before=(0, 5))
+def stored_overlap(binary, home, old_release):
+    node = start_with_acls(old_release, "-server", "-bootstrap", data_dir=home,
                            settings={"acl": ACL})
     if put_template(node, OVERLAPPING).status != 200:
         raise Skipped("the release cannot store this template")
@@ -222,19 +222,14 @@ def replicated(binary, home):
     equal(writable(secondary, token), GRANTED)
 
 
-@test("an earlier client enforces templates, and an earlier server blocks them")
+@test("an earlier client enforces templates")
 def mixed(binary, home, released):
     primary = server(binary, home, "dc1")
     client = start_client(released, home, primary)
-    if "RESOURCE" in client.cli("acl", "explain", "-h").out:
-        raise Skipped("the release has custom templates")
     put_template(primary).ok()
     token = create(primary, "token", TemplatedPolicies=[LINK])
     equal(writable(client, token), GRANTED)
     check(registers(client, token), "the service is denied")
-    server(released, home, "dc2", f"-retry-join-wan={primary.address}")
-    until("dc2", lambda: "dc2" in primary.get("/v1/catalog/datacenters"))
-    equal(primary.http("PUT", f"{PATH}2", {}, AS_ROOT).status, 503)
     put_template(primary, REVOKED).ok()
     until("the cache expires", lambda: not registers(client, token))
 

@@ -10,7 +10,6 @@ from node import (
     check,
     contains,
     equal,
-    has_current_api,
     main,
     run,
     test,
@@ -47,9 +46,7 @@ def until_mode(root, mode):
 
 
 def until_ledger_is_rejected(agent):
-    agent.until_log("Sync blocked by ACLs: service: service=ledger"
-                    if has_current_api(agent.binary)
-                    else "Syncing service: service=ledger failed")
+    agent.until_log("Sync blocked by ACLs: service: service=ledger")
 
 
 def acl_warnings(binary, root):
@@ -157,12 +154,7 @@ def _(binary, home, released):
     until_mode(root, "required")
     guest = join(released, home, root, "guest", LEDGER)
     until_ledger_is_rejected(guest)
-    if has_current_api(released):
-        Client(guest).check_denied("PUT", "/v1/event/fire/deploy")
-    else:
-        guest.put("/v1/event/fire/deploy")
-        root.node.until_log("ignoring an event that no server has authorized")
-        contains(acl_warnings(binary, root), "of guest are rejected")
+    Client(guest).check_denied("PUT", "/v1/event/fire/deploy")
     equal((instances(root, "ledger"), events(root)), ([], []), "the effects")
     join(released, home, root, "old-server", {"acl": acl_settings()},
          "-server")
@@ -171,7 +163,7 @@ def _(binary, home, released):
     equal(mode_of(root), "required", "the mode beside a released server")
 
 
-@test("an upgraded cluster requires tokens once its last member sends them",
+@test("an upgraded cluster requires tokens at every step",
       extended=True)
 def _(binary, home, released):
     root = start_with_acls(released, *ALONE, "-node=server",
@@ -196,14 +188,10 @@ def _(binary, home, released):
     root.put(f"/v1/agent/join/{first.address}")
     until("three members", lambda: len(root.get("/v1/agent/members")) == 3)
     register(last, "old-agent-new-server")
-    mode = "required" if has_current_api(released) else "optional"
-    equal(mode_of(root), mode, "the mode beside a released agent")
-    if mode == "optional":
-        until("doctor names the last released agent",
-              lambda: "force-leave) last." in acl_warnings(binary, root))
+    equal(mode_of(root), "required", "the mode beside a released agent")
 
     added = root.at(join(binary, home, root, "added", settings, "-server"))
-    until_mode(added, mode)
+    until_mode(added, "required")
     upgrade(last)
     for server in root, added:
         until_mode(server, "required")

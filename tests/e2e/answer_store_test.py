@@ -221,9 +221,9 @@ def reverse(binary, home):
 
 
 @test("the saved answers of a release load", extended=True)
-def released_file(binary, home, released):
-    server = start_server(released, home)
-    client = start_client(released, home, server)
+def released_file(binary, home, old_release):
+    server = start_server(old_release, home)
+    client = start_client(old_release, home, server)
     paths = f"{DB}?passing=1&stale", "/v1/catalog/service/db?cached"
     wanted = [client.get(path) for path in paths]
     addresses(client, "db")

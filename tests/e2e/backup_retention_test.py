@@ -156,12 +156,12 @@ def snapshot_agent(binary, home):
     "after an upgrade, labelled backups expire and others are reported",
     extended=True,
 )
-def upgrade(binary, home, released):
-    if has_enrollment(released):
-        node = Host(released, "s", snapshot=schedule(home)).start()
+def upgrade(binary, home, old_release):
+    if has_enrollment(old_release):
+        node = Host(old_release, "s", snapshot=schedule(home)).start()
         cli = node.as_owner
     else:
-        node = server(released, home, "s", "-bootstrap")
+        node = server(old_release, home, "s", "-bootstrap")
         cli = node.cli
     until("a backup", lambda: backups(home))
     node.stop()

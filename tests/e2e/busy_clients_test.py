@@ -9,8 +9,7 @@ from acl_setup import ACL
 from busy_clients import Token, operator, row_of, statuses, usage
 from cluster import Cluster
 from jwt_issuer import AS_ROOT, ROOT, start_with_acls
-from node import (Node, Skipped, check, contains, equal, main, random_address,
-                  run, test, until)
+from node import Node, check, contains, equal, main, random_address, test, until
 
 KEY = "/v1/kv/app/key"
 SERVFAIL = 2
@@ -192,25 +191,6 @@ def fair_rates(binary, home):
             until("the flood is rejected", lambda node=node: statuses(
                 node, KEY, 20, heavy.headers)[-1] == 429)
             equal(statuses(node, KEY, 1, light.headers), [200])
-
-
-@test("an earlier release is named in the list, and closes the gate",
-      extended=True)
-def earlier(binary, home, released):
-    if "rate-limit" in run(released, "operator", "-h").out:
-        raise Skipped("the release has rate limits")
-    source = Node(binary).start()
-    operator(source, "rate-limit set", "-host=127.0.0.9", "-rate=1").ok()
-    old = Node(released, "-server", "-bootstrap", "-node=old",
-               data_dir=home / "old").start()
-    new = Node(binary, "-server", "-node=new", f"-retry-join={old.address}",
-               data_dir=home / "new").start()
-    until("the older server is named", lambda: "it runs an older release"
-          in operator(new, "clients").err)
-    contains(operator(new, "rate-limit set", "-host=127.0.0.9", "-rate=1").err,
-             "client-limits")
-    archive = source.http("GET", "/v1/snapshot").ok().body
-    equal(new.http("PUT", "/v1/snapshot", archive).status, 503)
 
 
 if __name__ == "__main__":

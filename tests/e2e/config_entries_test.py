@@ -233,7 +233,6 @@ def mixed_releases(binary, home, released):
     new = cluster.others(old)[0]
     for written in ENTRIES:
         old.put("/v1/config", written)
-    is_gated = old.http("PUT", "/v1/config", REPEATED_SPLITS).status != 200
     new.stop()
     new.binary = binary
     new.start()
@@ -243,9 +242,6 @@ def mixed_releases(binary, home, released):
         equal(EMPTY | read_back(old, written), EMPTY | written)
     new.put("/v1/config", METHOD_ROUTER)
     equal(read_back(new, METHOD_ROUTER), read_back(old, METHOD_ROUTER))
-    if is_gated:
-        equal(new.http("PUT", "/v1/config", REPEATED_SPLITS).status, 503)
-        equal(new.get("/v1/config/service-splitter"), [])
 
 
 @test("a discovery chain shows the load balancers of its resolvers")

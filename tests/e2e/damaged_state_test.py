@@ -6,7 +6,7 @@ partial restore of ACLs from a cluster with higher indexes."""
 
 import pathlib
 
-from node import Skipped, contains, equal, main, run, test
+from node import contains, equal, main, run, test
 from stored_state import COMPACTING, Server
 
 ARCHIVE = pathlib.Path(__file__).with_name("damaged_state.snap")
@@ -59,11 +59,11 @@ def backup(binary, home):
     check_repaired(server)
 
 
-@test("a data directory that a release has damaged opens", extended=True)
-def directory(binary, home, released):
-    server = Server(released, home, **COMPACTING)
-    if server.register("a\0").status != 200:
-        raise Skipped("this release rejects zero bytes")
+@test("a data directory that a release has damaged opens", extended=True,
+      before=(0, 4))
+def directory(binary, home, old_release):
+    server = Server(old_release, home, **COMPACTING)
+    server.register("a\0").ok()
     damage(server)
     server.await_snapshots(3)
     server.node.binary = binary

@@ -62,15 +62,19 @@ def excluded(binary):
     equal(first.admin("GET", PATH, via=strict).status, 500, "the client")
 
 
-@test("only new clusters have the setting, and releases run in them", True)
-def releases(binary, released):
-    if not has_enrollment(released):
+@test("an upgraded cluster does not get the setting", True, before=(0, 6))
+def upgraded(binary, old_release):
+    if not has_enrollment(old_release):
         raise Skipped("the release has no `cluster init`")
-    old = Host(released, "old").start()
+    old = Host(old_release, "old").start()
     old.new_token()
     old.binary = binary
     old.restart()
     check(not has_setting(old) and not has_setting(old.add("web")), "upgraded")
+
+
+@test("an earlier release keeps the setting of a new cluster", True)
+def releases(binary, released):
     new = Host(binary, "new").start()
     client = Host(released, "web", token=new.new_token()["Token"]).start()
     new.until_writable(client)

@@ -9,8 +9,7 @@ import signal
 
 from cluster import Cluster, certificates
 from journal_tokens import ROOT, Token, serving
-from node import (check, contains, equal, has_enrollment, main, Node, run, test,
-                  until)
+from node import check, contains, equal, main, Node, run, test, until
 
 RULES = {"acl": {"enabled": True, "default_policy": "deny",
                  "tokens": {"master": "root"}}}
@@ -197,15 +196,11 @@ def rejected_client(binary, home):
     until_resolved(server, "error rpc: ", "-token=root")
 
 
-@test("an agent of an earlier release is examined, or listed as not examined",
-      extended=True)
+@test("an agent of an earlier release is examined", extended=True)
 def released_client(binary, home, released):
     server = Node(binary).start()
     Node(released, "-node=old", f"-retry-join={server.address}",
          data_dir=home).start()
-    if not has_enrollment(released):
-        until_found(server, "older release: old.")
-        return
     until("the report of the older agent", lambda: not any(
         "unexamined" in finding for finding in findings(server)[1]))
     equal(len(server.get("/v1/agent/members")), 2, "examined agents")

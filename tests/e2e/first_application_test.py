@@ -5,13 +5,12 @@ import concurrent.futures
 import json
 import socket
 
-from acl_setup import server
 from builds import need, succeed
 from enrolled import Host
 from faults import enter_own_network
 from isolation import CLONE_NEWNS
 from jwt_issuer import AS_ROOT, ROOT, start_with_acls
-from node import LIBC, Skipped, check, contains, equal, main, run, test, until
+from node import LIBC, check, contains, equal, main, test, until
 
 APPLICATION = "-templated-policy=builtin/application"
 SPRING = "Apache-HttpClient/4.5.14"
@@ -113,18 +112,6 @@ def rotated_agent_token(binary):
     until("the service", lambda: "web" in client.get("/v1/catalog/services"))
 
 
-@test("an older server blocks the templates for programs", extended=True)
-def older_server(binary, home, released):
-    primary = server(binary, home, "dc1")
-    token = {"TemplatedPolicies": [{"TemplateName": "builtin/discovery"}]}
-    primary.http("PUT", "/v1/acl/token", token, AS_ROOT).ok()
-    older = server(released, home, "dc2", f"-retry-join-wan={primary.address}")
-    if "-open-discovery" in older.cli("agent", "-h").out:
-        raise Skipped("the release has these templates")
-    until("dc2", lambda: "dc2" in primary.get("/v1/catalog/datacenters"))
-    equal(primary.http("PUT", "/v1/acl/token", token, AS_ROOT).status, 503)
-
-
 @test("doctor names the clients that ACLs leave with nothing", extended=True)
 def hidden_results(binary):
     first = Host(binary, "s1").start()
@@ -164,23 +151,6 @@ def hidden_results(binary):
     jobs = str(client.get(f"/v1/agent/jobs?token={monitor['SecretID']}"))
     contains(jobs, "ACLs hide the keys")
     check("payroll" not in jobs and narrow["AccessorID"] not in jobs, jobs)
-
-
-@test("a server of 0.5.0 learns no key names from a finding", extended=True)
-def older_server_keys(binary, released):
-    if "v0.5.0" not in run(released, "version").out:
-        raise Skipped("only 0.5.0 shows findings without redacting keys")
-    first = Host(released, "s1").start()
-    client = Host(binary, "web1", token=first.new_token()["Token"]).start()
-    first.until_writable(client)
-    first.admin("PUT", "/v1/kv/payroll/a").ok()
-
-    def report():
-        client.http("GET", "/v1/kv/payroll/?keys")
-        return first.admin("GET", "/v1/agent/doctor").text
-
-    until("a finding", lambda: "ACLs hide the keys" in report(), 120, 2)
-    check("payroll" not in report(), "the server has the key's name")
 
 
 @test("a finding has neither a proxy's tags nor an error page")

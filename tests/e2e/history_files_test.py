@@ -139,10 +139,10 @@ def _(binary, home):
 
 
 @test("the history survives an upgrade and a rollback", extended=True)
-def _(binary, home, released):
-    server = start_server(released, home / "data")
+def _(binary, home, old_release):
+    server = start_server(old_release, home / "data")
     write(server, 800)
-    for next_binary in (binary, released):
+    for next_binary in (binary, old_release):
         next_snapshot(server)
         server.stop()
         server.binary = next_binary

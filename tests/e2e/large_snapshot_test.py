@@ -15,7 +15,6 @@ from cluster import Cluster, certificates, is_value
 from disks import small_disk, use_up
 from node import (
     Node,
-    Skipped,
     check,
     clean_environment,
     contains,
@@ -285,29 +284,6 @@ def mixed(binary, home, released):
         server.http("DELETE", "/v1/kv/bulk?recurse").ok()
         client.put("/v1/snapshot", archive)
         check_filled(server, 5)
-
-
-@test("an earlier release applies a small restore, and prevents a large one",
-      extended=True)
-def gated(binary, home, released):
-    leader = start_server(released, home / "leader")
-    if "large-restores" in leader.cli("operator", "features").out:
-        raise Skipped("the release supports large restores")
-    leader.stop()
-    leader.binary = binary
-    leader.start()
-    follower = Node(released, "-server", "-node=old",
-                    f"-retry-join={leader.address}",
-                    data_dir=home / "old").start()
-    fill(leader, 5)
-    small = leader.http("GET", "/v1/snapshot").ok().body
-    fill(leader, 260)
-    snapshot(leader, "save", home / "large.snap").ok()
-    contains(snapshot(leader, "restore", home / "large.snap").err,
-             "large-restores")
-    leader.put("/v1/snapshot", small)
-    until("the restored state", lambda: len(keys_of(follower)) == 10, SLOW)
-    check_filled(follower, 5)
 
 
 if __name__ == "__main__":

@@ -222,14 +222,12 @@ def shared(binary, home):
 
 
 @test("an upgraded secondary inherits the auth methods and its local tokens",
-      extended=True)
-def upgrade(binary, home, released):
-    if not has_enrollment(released):
+      extended=True, before=(0, 5))
+def upgrade(binary, home, old_release):
+    if not has_enrollment(old_release):
         raise Skipped("the release is older than 0.4.0")
     east, west = Issuer(home, "east"), Issuer(home, "west")
-    primary = server(released, home, "dc1")
-    if "ft_ll" in primary.get("/v1/agent/members", headers=AS_ROOT)[0]["Tags"]:
-        raise Skipped("the release has local logins")
+    primary = server(old_release, home, "dc1")
     secondary = secondary_of(primary, home, **REPLICA)
     add_method(secondary, method(east)).ok()
     add_method(primary, method(east, "people", TokenLocality="global")).ok()
@@ -237,12 +235,14 @@ def upgrade(binary, home, released):
     foreign = new_login(primary, east)
     for node in primary, secondary:
         node.binary = binary
-        node.restart()
-        await_route(primary, "dc2")
-        await_route(secondary, "dc1")
-        equal(listed(primary, "auth-methods?dc=dc2"), ["people", "pods"])
-        tokens.append(new_login(secondary, east))
-    equal(len(listed(primary, "tokens?authmethod=pods", "AccessorID")), 4)
+        node.stop()
+    primary.start()
+    secondary.start()
+    await_route(primary, "dc2")
+    await_route(secondary, "dc1")
+    equal(listed(primary, "auth-methods?dc=dc2"), ["people", "pods"])
+    tokens.append(new_login(secondary, east))
+    equal(len(listed(primary, "tokens?authmethod=pods", "AccessorID")), 3)
     secondary.cli("operator", "autopilot", "set-config", f"-token={ROOT}",
                   "-disable-upgrade-migration=true").ok()
     await_inheritance(secondary)
@@ -256,9 +256,8 @@ def upgrade(binary, home, released):
     until("the logout", lambda: status_of(secondary, ended) == 403)
     equal(status_of(secondary, foreign), 403)
     add_method(primary, method(west)).ok()
-    primary.binary = released
-    marker = create(primary.restart(), "token")["AccessorID"]
-    until("replication from the earlier release",
+    marker = create(primary, "token")["AccessorID"]
+    until("replication",
           lambda: marker in listed(secondary, "tokens", "AccessorID"), 90)
     primary.kill()
     secondary.restart()

@@ -3,9 +3,11 @@ address, clients of their HTTP and DNS ports, and the test runner.
 
 A test is a function under @test("a sentence that says what holds"). Its
 parameters say what it needs: `binary` is the path of praetor, and `home` an
-empty directory that is removed afterwards. A test that takes `released` runs
-once for each binary in PRAETOR_RELEASED, a list of paths separated by colons.
-Agents that are still running after a test are killed."""
+empty directory that is removed afterwards. PRAETOR_RELEASED has the binaries of
+earlier releases, oldest first and separated by colons. A test of a mixed
+cluster takes `released`, which is the last of them. A test that opens old data
+takes `old_release`, and runs once for each. Agents that are still running after
+a test are killed."""
 
 import argparse
 import atexit
@@ -506,9 +508,11 @@ def megabytes(count):
 tests = []
 
 
-def test(sentence, extended=False):
-    """An extended test is slow, or needs root or a third-party program."""
+def test(sentence, extended=False, before=None):
+    """An extended test is slow, or needs root or a third-party program. With
+    `before`, such as (0, 5), only earlier releases can write its data."""
     def keep(function):
+        function.before = before
         tests.append((sentence, function, "extended" if extended else "core"))
         return function
 
@@ -519,11 +523,20 @@ class Skipped(Exception):
     """Raised if a test cannot run here; the reason is printed."""
 
 
+def version_of(binary):
+    first_line = run(binary, "version").out.splitlines()[0]
+    return tuple(map(int, first_line.split(" v")[1].split(".")[:2]))
+
+
 def releases_for(function):
-    """Returns the value of `released` for each run of a test."""
-    if "released" not in inspect.signature(function).parameters:
-        return [""]
-    return os.environ.get("PRAETOR_RELEASED", "").split(":")
+    """Returns the earlier release for each run of a test; "" is none."""
+    wanted = inspect.signature(function).parameters
+    releases = os.environ.get("PRAETOR_RELEASED", "").split(":")
+    if "old_release" not in wanted:
+        return [releases[-1] if "released" in wanted else ""]
+    return [release for release in releases
+            if not release or not function.before
+            or version_of(release) < function.before] or [""]
 
 
 def has_current_api(released):
@@ -541,15 +554,15 @@ def has_enrollment(released):
 def run_one(sentence, function, binary, may_skip, released):
     home = tempfile.mkdtemp(prefix="praetor-e2e-")
     offers = {"binary": binary, "home": pathlib.Path(home),
-              "released": released}
+              "released": released, "old_release": released}
     if released:
         sentence += f" [{os.path.basename(released)}]"
     wanted = inspect.signature(function).parameters
     began = time.monotonic()
     cause = ""
     try:
-        if "released" in wanted and not released:
-            raise Skipped("PRAETOR_RELEASED names no earlier release")
+        if wanted.keys() & {"released", "old_release"} and not released:
+            raise Skipped("PRAETOR_RELEASED names no suitable release")
         function(**{name: offers[name] for name in wanted})
         word = "ok"
     except Skipped as why:

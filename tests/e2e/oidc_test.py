@@ -7,7 +7,7 @@ import json
 
 from cluster import Cluster
 from jwt_issuer import AS_ROOT, ROOT, Issuer, add_method, login, start_with_acls
-from node import Node, Skipped, check, contains, equal, main, run, test, until
+from node import Node, check, contains, equal, main, test, until
 from oidc_mock import (ACL, CODE_PREFIX, REDIRECT, SECRET, USER, Provider,
                        auth_url, callback, parameters)
 
@@ -270,20 +270,13 @@ def datacenters(binary, home):
             equal(users(secondary, f"prefix={locality}"), [USER])
 
 
-@test("an earlier release replicates the tokens, and closes the gate")
+@test("an earlier release replicates the tokens")
 def earlier(binary, home, released):
     primary = start_with_acls(binary, settings={"acl": ACL})
-    if "oidc-callback" in run(released, "login", "-h").out:
-        raise Skipped("the release has single sign-on")
     with Provider(home) as provider:
         provider.install(primary, TokenLocality="global")
         await_replica(start_secondary(released, primary),
                       provider.sign_in(primary))
-        old = start_with_acls(released, "-server", "-bootstrap", "-node=old",
-                              data_dir=home / "old")
-        new = start_with_acls(binary, "-server", f"-retry-join={old.address}",
-                              data_dir=home / "new")
-        rejects(add_method(new, provider.method()), "single-sign-on")
 
 
 if __name__ == "__main__":

@@ -10,7 +10,6 @@ from node import (
     check,
     contains,
     equal,
-    has_current_api,
     main,
     test,
     until,
@@ -178,25 +177,16 @@ def ineffective_exports(binary, home):
     until_export_notes(east, "db: its discovery chain leaves")
 
 
-@test("a cluster accepts a peering only if its older servers support it")
-def closed_gate(binary, home, released):
+@test("a cluster with an older server accepts a peering")
+def older_server(binary, home, released):
     east, west = Side(binary, home, "east"), Side(binary, home, "west")
     token = east.generate_token(west)
     old = Node(released, "-server", "-node=old",
                f"-join={west.nodes[0].address}", config=west.settings,
                data_dir=home / "old").start()
-    if has_current_api(released):
-        west.establish(east, token).ok()
-        until("the older server has the peering",
-              lambda: old.get("/v1/peerings?stale"))
-        return
-    for response in (
-            west.establish(east, token),
-            west.http("POST", "/v1/peering/token", {"PeerName": "north"}),
-            west.http("PUT", "/v1/snapshot",
-                      east.http("GET", "/v1/snapshot").ok().body)):
-        check_rejected(response, 503, "operator features")
-    equal(west.get("/v1/peerings"), [])
+    west.establish(east, token).ok()
+    until("the older server has the peering",
+          lambda: old.get("/v1/peerings?stale"))
 
 
 def check_peer_names(agent):

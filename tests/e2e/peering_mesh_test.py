@@ -12,7 +12,6 @@ from node import (
     check,
     contains,
     equal,
-    has_current_api,
     main,
     test,
     until,
@@ -353,12 +352,7 @@ def older_agent(binary, home, released):
             f"api.default.east.internal.{domain}"))
         check(not is_served(east, local_client(home, west, "web"), exported),
               "the denied client is refused")
-        if not has_current_api(released):
-            until("the gateway names the service",
-                  lambda: "api: an agent does not"
-                  in state_of(east.agent, "mesh-gateway")["Error"])
-            Host(stack, side, side.add_client()).add_service("api", 8010)
-        until("an agent with peering serves the peer", functools.partial(
+        until("the older agent serves the peer", functools.partial(
             is_served, east, local_client(home, west, "other"), exported))
 
 

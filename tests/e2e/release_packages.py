@@ -13,8 +13,7 @@ import builds
 from images import extract_image, running
 from machine import Machine, System, enter, first_child, main_pid
 from markdown_page import Page
-from node import (Skipped, check, contains, equal, has_enrollment, main, run,
-                  test, until)
+from node import Skipped, check, contains, equal, main, run, test, until
 from packages import PACK_DATE, PACK_SECONDS, SOURCES, keep_until_exit, need
 from release_upgrade import check_enrolled_upgrade
 
@@ -323,8 +322,6 @@ def rolling_upgrade(binary, home, released):
 @test("a cluster from `cluster init` upgrades under writes and DNS queries")
 def enrolled_upgrade(binary, home, released):
     need("dig")
-    if not has_enrollment(released):
-        raise Skipped("the release has no `cluster init`")
     packed = pathlib.Path(released_package(released, home))
     old = packed.rename(home / "old.deb")
     new = artifact(binary, "praetor_*_amd64.deb")

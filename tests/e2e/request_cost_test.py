@@ -23,11 +23,9 @@ from costly_requests import (
 from floods import peak_mib
 from node import (
     Node,
-    Skipped,
     check,
     contains,
     equal,
-    has_enrollment,
     main,
     test,
 )
@@ -93,11 +91,9 @@ def concurrent_writes(binary, home):
 
 
 @test("oversized records in the log of a release are replayed, and can be "
-      "removed", extended=True)
-def replay(binary, home, released):
-    if has_enrollment(released):
-        raise Skipped("the release rejects oversized records")
-    node = prepare(Cluster(released, home, size=1, config={
+      "removed", extended=True, before=(0, 4))
+def replay(binary, home, old_release):
+    node = prepare(Cluster(old_release, home, size=1, config={
         "connect": {"enabled": True}}).nodes[0])
     for request in (resolver("web", 700), splitter("web"), catalog(
             Service={"ID": "s", "Service": LONG[:100_000]},

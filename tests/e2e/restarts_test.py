@@ -9,7 +9,6 @@ import socket
 from acl_setup import AS_ROOT, create, server
 from node import (
     Node,
-    Skipped,
     check,
     contains,
     equal,
@@ -205,8 +204,6 @@ def own_result(binary, home):
 @test("results from before a rollback are not resumed", extended=True)
 def rollback(binary, home, released):
     head = Node(released, "-server", "-bootstrap", data_dir=home / "s").start()
-    if not (home / "s" / "running").exists():
-        raise Skipped("releases before 0.5.0 do not record that they ran")
     client = start_client(binary, home, head, check={
         "id": "beat", "name": "beat", "ttl": "1h"})
     for report, status, following in (("pass", "passing", released),

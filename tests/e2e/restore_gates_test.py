@@ -2,7 +2,7 @@
 """A restore must not bring records that some servers cannot read."""
 
 from jwt_issuer import AS_ROOT, start_with_acls
-from node import Skipped, contains, equal, main, run, test, until
+from node import contains, equal, main, test, until
 from oidc_mock import ACL, Provider
 
 
@@ -24,12 +24,11 @@ def gated_archives(binary, home):
     yield "policy-templates", save(source)
 
 
-@test("an earlier release prevents restoring templates and OIDC records")
-def acl_records(binary, home, released):
-    if "oidc-callback" in run(released, "login", "-h").out:
-        raise Skipped("the release has these features")
-    leader = start_with_acls(released, "-server", "-bootstrap", "-node=leader",
-                             data_dir=home / "leader")
+@test("after an upgrade, templates and OIDC records wait for their gates",
+      before=(0, 4))
+def acl_records(binary, home, old_release):
+    leader = start_with_acls(old_release, "-server", "-bootstrap",
+                             "-node=leader", data_dir=home / "leader")
     leader.stop()
     leader.binary = binary
     leader.start()

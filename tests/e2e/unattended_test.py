@@ -7,11 +7,9 @@ import json
 from enrolled import API, Host
 from faults import allow_partitions, partition
 from node import (
-    Skipped,
     check,
     contains,
     equal,
-    has_enrollment,
     main,
     run,
     test,
@@ -158,8 +156,6 @@ def advice(binary):
     extended=True,
 )
 def earlier_client(binary, released):
-    if not has_enrollment(released):
-        raise Skipped("the release has no `cluster join`")
     server = Host(binary, "server")
     token = generate(binary, [server], "-ephemeral")
     web = Host(released, "web", token=token).launch()

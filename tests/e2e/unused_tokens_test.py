@@ -209,9 +209,9 @@ def no_acls(binary, home):
 
 
 @test("a token that is unused since an upgrade gets a change", extended=True)
-def upgrade(binary, home, released):
-    server = start_server(binary, home, acl=ACL)
-    client = start_client(released, home, server, acl=ACL)
+def upgrade(binary, home, old_release):
+    server = start_server(old_release, home, acl=ACL)
+    client = start_client(old_release, home, server, acl=ACL)
     _, app = token_with(server, "app", ALL_NODES + ONLY_DB)
     read_all(client, app)
     client.dns("db.service.consul")
@@ -219,7 +219,8 @@ def upgrade(binary, home, released):
     if not (home / "worker/last-answers").exists():
         raise Skipped("this release saves no answers")
     equal(is_saved(home, ADDRESS), True)
-    client.binary = binary
+    server.binary = client.binary = binary
+    server.restart()
     relaunch(client)
     check_change_outlasts(server, client, home, app)
 

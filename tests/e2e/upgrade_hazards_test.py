@@ -40,19 +40,19 @@ def overridden_verification(binary, home):
 
 
 @test("doctor names the config entries that an upgrade affects", extended=True)
-def old_entries(binary, released):
-    node = Node(released).start()
+def old_entries(binary, old_release):
+    node = Node(old_release).start()
     define(node, "service-defaults", "web", Protocol="http")
     equal(upgrade_findings(binary, node), "")
     define(node, "service-defaults", "db", EnvoyExtensions=SCRIPT)
-    if has_enrollment(released):  # which rejects the router below
+    if has_enrollment(old_release):  # which rejects the router below
         equal(upgrade_findings(binary, node), "")
         return
     define(node, "service-router", "web", Routes=[{"Destination": {
         "RequestHeaders": {"Set": {"x-home": "%ENVIRONMENT(HOME)%"}}}}])
     findings = upgrade_findings(binary, node)
     contains(findings, "service-router/web")
-    equal("service-defaults/db" in findings, not has_current_api(released))
+    equal("service-defaults/db" in findings, not has_current_api(old_release))
 
 
 @test("doctor has no upgrade findings in a cluster of this release")

@@ -5,10 +5,9 @@ write, and one node is taken back."""
 import threading
 
 from cluster import Cluster
-from node import check, contains, equal, main, Node, run, test, until
+from node import check, contains, main, Node, test, until
 
-# An entry that the first release cannot read.
-LATER = {"Kind": "exported-services", "Name": "default", "Services": []}
+NEW_GATE = "release-0.7"
 
 
 class Writer:
@@ -78,40 +77,28 @@ def upgrade(binary, home, released):
         node.start()
         settle(f"{node.address} runs {to}")
 
-    def features(node):
-        return node.cli("operator", "features").ok().out
-
-    def gates(node):
-        rows = node.cli("operator", "features").out.splitlines()
-        return {row.split()[0] for row in rows if row.strip()}
-
-    # Only a release that predates the gate holds the later entries back.
-    is_gated = "features" not in run(released, "operator", "-h").out
+    def gate():
+        """The row of the gate that the earlier release lacks."""
+        rows = nodes[2].cli("operator", "features").ok().out.splitlines()
+        return next(row for row in rows if row.startswith(NEW_GATE))
 
     settle("the start")
     for node in [nodes[2], nodes[1]]:
         switch(node, binary)
-    if gates(nodes[1]) - gates(nodes[0]):
-        contains(features(nodes[1]), "no: an earlier release runs on s0")
-        contains(nodes[1].cli("doctor").out, "Servers with an older release")
-    if is_gated:
-        equal(nodes[1].http("PUT", "/v1/config", LATER).status, 503)
+    contains(gate(), "no: an earlier release runs on s0")
+    contains(nodes[1].cli("doctor").out, "Servers with an older release")
     for node in [nodes[0], client]:
         switch(node, binary)
-    if is_gated:
-        # All know it, and for a day each may still go back.
-        until("the day has begun", lambda: "  from 2" in features(client))
-        equal(nodes[0].http("PUT", "/v1/config", LATER).status, 503)
+    # All know it, and for a day each may still go back.
+    until("the day has begun", lambda: "  from 2" in gate())
     switch(nodes[1], released)
-    if is_gated:
-        contains(features(client), "no: an earlier release runs on s1")
+    contains(gate(), "no: an earlier release runs on s1")
     switch(nodes[1], binary)
     # An operator who will not go back need not wait.
     client.cli("operator", "autopilot", "set-config",
                "-disable-upgrade-migration=true").ok()
-    until("the entry is taken", lambda: nodes[0].http(
-        "PUT", "/v1/config", LATER).status == 200)
-    contains(features(client), "  since 2" if is_gated else "  yes")
+    until("the gate is open", lambda: "  since 2" in gate())
+    settle("the gate has opened")
     writer.end()
     check(len(writer.promised) > 100, "hardly any write was promised")
 

@@ -9,8 +9,7 @@ from cluster import Cluster, certificates
 from guarded_mesh import ManagedNode
 from integration_page import DEFAULT_DENY, IntegrationPage
 from migrating import Migration
-from node import (Node, check, contains, equal,
-                  has_current_api, main, run, test, until)
+from node import Node, check, contains, equal, main, run, test, until
 from peered import Side, peer
 from vault_server import SLOW, Vault, vault_program
 
@@ -255,10 +254,6 @@ def mixed_releases(binary, home, released):
         new.binary = binary
         active_root(new.restart())
         until("three members", lambda: len(new.get("/v1/agent/members")) == 3)
-        if not has_current_api(released):
-            contains(configure(new, "vault", vault.ca_config()).text,
-                     "all servers to be upgraded")
-            return
         for path in "root", "second":
             configure(new, "vault", vault.ca_config(root_pki_path=path)).ok()
             root = vault.certificate(path)

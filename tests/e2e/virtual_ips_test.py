@@ -165,30 +165,30 @@ def merged(binary):
 
 
 @test("existing services have virtual IPs after an upgrade", extended=True)
-def upgrade(binary, home, released):
-    cluster = Cluster(released, home, config=MESH)
-    is_gated = not has_current_api(released)
+def upgrade(binary, home, old_release):
+    node = Node(old_release, "-server", "-bootstrap", config=MESH,
+                data_dir=home).start()
+    is_gated = not has_current_api(old_release)
     source = Node(binary).start()
     register_proxy(source, "z")
     expect([source], z=1)
     snapshot = source.http("GET", "/v1/snapshot").ok().body
-    for node, service in zip(cluster.nodes, "cba", strict=True):
-        register_proxy(cluster.leader(), service)
+    for service in "cba":
+        register_proxy(node, service)
         if not is_gated:
-            expect([node], c=1)
-        node.stop()
-        node.binary = binary
-        node.start()
-        if is_gated:
-            contains(set_manual(node, "c").text, "current-api")
-            contains(node.http("PUT", "/v1/snapshot", snapshot).text,
-                     "current-api")
-    cluster.leader().cli("operator", "autopilot", "set-config",
-                         "-disable-upgrade-migration=true").ok()
+            expect([node], **{service: "cba".index(service) + 1})
+    node.stop()
+    node.binary = binary
+    node.start()
+    if is_gated:
+        contains(set_manual(node, "c").text, "current-api")
+        contains(node.http("PUT", "/v1/snapshot", snapshot).text, "current-api")
+    node.cli("operator", "autopilot", "set-config",
+             "-disable-upgrade-migration=true").ok()
     if is_gated:  # assigned together, in the order of the names
-        expect(cluster.nodes, a=1, b=2, c=3)
+        expect([node], a=1, b=2, c=3)
     else:
-        expect(cluster.nodes, c=1, b=2, a=3)
+        expect([node], c=1, b=2, a=3)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import concurrent.futures
 
 import pod_streams as pods
 from acl_setup import AS_ROOT, ROOT
-from node import Node, Skipped, contains, equal, main, test, until
+from node import Node, contains, equal, main, test, until
 from ui_pages import look_at, see, see_with
 from zoned_site import FAILOVER, Site
 
@@ -258,11 +258,10 @@ def pages(binary, home):
     look_at(tab, "floor")
 
 
-@test("both fields wait for their feature gate after an upgrade", extended=True)
-def gate(binary, home, released):
-    server = Node(released, "-server", "-bootstrap", data_dir=home).start()
-    if "ft_dr" in server.get("/v1/agent/members")[0]["Tags"]:
-        raise Skipped("the release has this feature")
+@test("both fields wait for their feature gate after an upgrade", extended=True,
+      before=(0, 5))
+def gate(binary, home, old_release):
+    server = Node(old_release, "-server", "-bootstrap", data_dir=home).start()
     server.stop()
     server.binary = binary
     server.start()
