@@ -145,7 +145,8 @@ constexpr setting security_table[] = {
     FIXED("autopilot.cleanup_dead_servers",
           config.autopilot.cleanup_dead_servers,
           "Removes a failed server from the Raft configuration after about "
-          "ten seconds, if the remaining servers are a majority."),
+          "ten seconds, if the remaining servers are a majority and at least "
+          "three voters."),
     FIXED("autopilot.last_contact_threshold",
           config.autopilot.last_contact_threshold,
           "Maximum time without contact with the leader before a server is "
@@ -155,7 +156,7 @@ constexpr setting security_table[] = {
           "it is considered unhealthy."),
     FIXED("autopilot.min_quorum", config.autopilot.min_quorum,
           "Minimum number of voters. Autopilot does not remove a failed server "
-          "if fewer would remain."),
+          "if fewer would remain, or fewer than three."),
     FIXED("autopilot.server_stabilization_time",
           config.autopilot.server_stabilization_time,
           "Time for which a new server must be healthy before it becomes a "

@@ -172,26 +172,6 @@ void reconcile_dirty(member_reconciler_ptr self) {
 
 // -- the configuration of Raft -----------------------------------------------
 
-std::vector<raft::seen_server>
-seen_servers(const member_reconciler_state& state,
-             const storage::catalog_table& catalog) {
-  std::vector<raft::seen_server> found;
-  for (auto& [name, one] : state.server_members) {
-    raft::seen_server seen;
-    seen.id = tag(one, "id");
-    seen.name = name;
-    seen.stays_out = storage::is_removed(catalog, name, seen.id);
-    seen.has_sessions = catalog.has_more_sessions(name, 0);
-    seen.never_votes = tag(one, "nonvoter") == "1";
-    if (one.status == member_status::failed)
-      seen.state = raft::seen_server::presence::failed;
-    else if (one.status == member_status::left)
-      seen.state = raft::seen_server::presence::left;
-    found.push_back(std::move(seen));
-  }
-  return found;
-}
-
 raft::autopilot_rules rules_of(const storage::state& state) {
   raft::autopilot_rules rules;
   if (auto& wanted = state.autopilot) {
@@ -331,6 +311,7 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
     state.server_members.erase(one.name);
   if (heard->what != gossip::change::updated)
     state.claims.erase(tag(one, "id"));
+  note_pruned_server(state, *heard);
   if (heard->what == gossip::change::reaped) {
     // The catalogue treats a reaped member like one that has left.
     known.status = member_status::left;
@@ -458,6 +439,7 @@ void tick(member_reconciler_ptr self) {
   review_unenrolled(state);
   reconcile_unlisted(self);
   reconcile_dirty(self);
+  review_pruned_servers(state);
   steer(self);
   state.time->remind(self, autopilot_interval, at::tick::value);
 }

@@ -105,6 +105,9 @@ struct member_reconciler_state : member_reconciler_parts {
   std::map<std::string, gossip::member> members; // by name
   /// Those that are servers of our datacenter: a few among thousands.
   std::map<std::string, gossip::member> server_members;
+  /// The names of servers that left and were pruned from the members while they
+  /// were still in Raft. Autopilot would otherwise take them for failed.
+  std::map<node_id, std::string> pruned_servers;
   /// Members whose claim to be a server is not confirmed (server_roles.hpp).
   std::map<std::string, gossip::member> claimants;
   /// Members that the leader leaves out of the catalog; see `is_unenrolled`.
@@ -142,6 +145,15 @@ member_reconciler(member_reconciler_ptr self,
 
 /// Reports the present servers, if they have changed.
 void tell_servers(member_reconciler_ptr self);
+
+// -- seen_servers.cpp
+
+std::vector<raft::seen_server>
+seen_servers(const member_reconciler_state& state,
+             const storage::catalog_table& catalog);
+void note_pruned_server(member_reconciler_state& state,
+                        const gossip::member_change& change);
+void review_pruned_servers(member_reconciler_state& state);
 
 // -- upgrade.cpp
 

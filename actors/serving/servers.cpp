@@ -5,6 +5,7 @@
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/writes/submit.hpp"
+#include "protocol/raft/autopilot.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors {
@@ -35,8 +36,9 @@ struct operator_service {
     ask_members(false, [self = *this, x](auto& seen, auto&) {
       for (auto& one : seen.servers)
         if (x.id.empty() ? one.address == x.address : one.id == x.id)
-          return when_fresh(self.to, self.with, {},
-                            [self, one] { self.remove_server(one); });
+          return when_fresh(self.to, self.with, {}, [self, one, seen] {
+            self.remove_server(one, seen);
+          });
       auto subject =
           x.address.empty() ? "id \"" + x.id : "address \"" + x.address;
       self.to.answer(http::error_reply(
@@ -78,7 +80,16 @@ struct operator_service {
   }
 
   // Without the record in the log, autopilot would add a live server again.
-  void remove_server(const server_view& server) const {
+  void remove_server(const server_view& server,
+                     const cluster_view& view) const {
+    std::vector<raft::known_server> known;
+    for (const auto& other : view.servers)
+      known.push_back({other.id, other.votes, other.leads, other.healthy,
+                       other.stable_for});
+    if (server.votes && !raft::has_quorum_without(server.id, known))
+      return to.answer(http::error_reply(
+          409, "the cluster would have no quorum without this server: start "
+               "or remove the failed servers first"));
     auto remove = [self = *this, id = server.id](const model::outcome& done) {
       if (done.failure.code != errc::ok)
         return refuse(self.to, done.failure);

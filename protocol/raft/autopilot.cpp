@@ -1,7 +1,5 @@
 #include "protocol/raft/autopilot.hpp"
 
-#include "protocol/base/assert.hpp"
-
 #include <algorithm>
 
 namespace praetor::raft {
@@ -66,24 +64,49 @@ const known_server* find_gone(const known_servers& known,
   return found;
 }
 
+bool is_lost(const known_server& server, const seen_servers& seen) {
+  auto what = fate_of(server, seen);
+  return what == fate::failed || what == fate::unknown;
+}
+
+/// A failed voter without whose removal the cluster would have no quorum once
+/// `leaving` is gone. `leaving` is still there to commit that removal.
+const known_server* find_obstacle(const known_server& leaving,
+                                  const known_servers& known,
+                                  const seen_servers& seen) {
+  std::size_t remaining = 0, lost = 0;
+  const known_server* found = nullptr;
+  for (auto& server : known) {
+    if (!server.votes || &server == &leaving)
+      continue;
+    ++remaining;
+    if (!server.healthy && is_lost(server, seen)) {
+      ++lost;
+      found = &server;
+    }
+  }
+  return leaving.votes && 2 * lost >= remaining ? found : nullptr;
+}
+
 const known_server* find_failed(const autopilot_rules& rules,
                                 const known_servers& known,
                                 const seen_servers& seen) {
   std::size_t voters = 0, lost = 0;
-  const known_server* found = nullptr;
-  for (auto& one : known) {
-    auto what = fate_of(one, seen);
-    bool is_lost = what == fate::failed || what == fate::unknown;
-    voters += one.votes;
-    lost += one.votes && is_lost;
-    if (!found && is_lost && is_silent(one, rules.patience))
-      found = &one;
+  for (auto& server : known) {
+    voters += server.votes;
+    lost += server.votes && is_lost(server, seen);
   }
-  PRAETOR_ASSERT(lost <= voters);
   // When half of the servers fail at once, a cut network is likelier than dead
   // machines, and the servers will be back.
-  bool are_few = voters > 0 && lost <= (voters - 1) / 2;
-  return are_few && voters >= lost + rules.voters_min ? found : nullptr;
+  if (2 * lost >= voters)
+    return nullptr;
+  const bool has_spare_voters =
+      voters >= lost + std::max(rules.voters_min, voters_kept_min);
+  for (auto& server : known)
+    if ((has_spare_voters || !server.votes) && is_lost(server, seen) &&
+        is_silent(server, rules.patience))
+      return &server;
+  return nullptr;
 }
 
 /// Whether this server lives and no other one of the configuration has its
@@ -126,8 +149,11 @@ const known_server* find_forgotten(const autopilot_rules& rules,
 std::optional<membership_change> next_change(const autopilot_rules& rules,
                                              const known_servers& known,
                                              const seen_servers& seen) {
-  if (auto* gone = find_gone(known, seen))
-    return membership_change{change_kind::remove, gone->id};
+  if (auto* gone = find_gone(known, seen)) {
+    auto* first =
+        rules.removes_failed ? find_obstacle(*gone, known, seen) : nullptr;
+    return membership_change{change_kind::remove, (first ? first : gone)->id};
+  }
   if (auto* failed =
           rules.removes_failed ? find_failed(rules, known, seen) : nullptr)
     return membership_change{change_kind::remove, failed->id};
@@ -141,6 +167,16 @@ std::optional<membership_change> next_change(const autopilot_rules& rules,
                     : membership_change{change_kind::promote, one.id};
     }
   return std::nullopt;
+}
+
+bool has_quorum_without(const node_id& removed, const known_servers& known) {
+  std::size_t remaining = 0, silent = 0;
+  for (auto& server : known)
+    if (server.votes && server.id != removed) {
+      ++remaining;
+      silent += !server.is_self && is_silent(server, removal_silence_min);
+    }
+  return silent == 0 || 2 * silent < remaining;
 }
 
 std::vector<std::string> to_forget(const autopilot_rules& rules,

@@ -107,7 +107,7 @@ def until_resolved(node, text, *args):
 
 @test("a crashed server is named after autopilot has removed it", extended=True)
 def removed_server(binary, home):
-    cluster = Cluster(binary, home)
+    cluster = Cluster(binary, home, size=4)
     leader = cluster.leader()
     crashed = cluster.others(leader)[0]
     name = f"s{cluster.nodes.index(crashed)}"

@@ -8,7 +8,9 @@ import shutil
 from cluster import Cluster, is_value
 from node import check, contains, equal, main, Node, test, until
 
-LEFT = 3  # the status of a member
+LEFT, FAILED = 3, 4  # the statuses of a member
+FAST = {"gossip_lan": {"probe_interval": "200ms", "probe_timeout": "100ms"},
+        "performance": {"leave_drain_time": "0s"}}
 
 
 def voters(node):
@@ -28,9 +30,14 @@ def id_in(data):
     return (data / "node-id").read_text().strip()
 
 
-def make_cluster(binary, home):
+def status_of(node, name):
+    return {member["Name"]: member["Status"]
+            for member in node.get("/v1/agent/members")}.get(name)
+
+
+def make_cluster(binary, home, **config):
     all = Cluster(binary, home, config={
-        "autopilot": {"server_stabilization_time": "1s"}})
+        "autopilot": {"server_stabilization_time": "1s"}, **config})
     leader = all.leader()
     until("all servers are in the catalogue", lambda: len(nodes(leader)) == 3)
     return all, leader
@@ -78,20 +85,54 @@ def _(binary, home):
     until("it votes again", lambda: len(voters(all.nodes[1])) == 3, 60)
 
 
-@test("a server that does not come back is forgotten")
-def _(binary, home):
-    all, leader = make_cluster(binary, home)
-    lost = all.others(leader)[0]
+def fail_follower(binary, home):
+    """Returns the leader, both followers, and the name of the failed one."""
+    all, leader = make_cluster(binary, home, **FAST)
+    lost, other = all.others(leader)
     name = f"s{all.nodes.index(lost)}"
     lost.kill()
+    until("it has failed", lambda: status_of(leader, name) == FAILED)
+    return leader, other, lost, name
+
+
+@test("a failed third server votes until a replacement has its address")
+def _(binary, home):
+    leader, other, lost, name = fail_follower(binary, home)
+    # Autopilot removes this one no earlier than it would remove the voter.
+    reader = Node(binary, "-server", "-non-voting-server", "-node=reader",
+                  f"-retry-join={leader.address}", config=FAST,
+                  data_dir=home / "reader").start()
+    reader.kill()
+    until("the non-voter is gone", lambda: status_of(leader, "reader") == LEFT)
+    check(name in voters(leader).values(), "it has lost its vote")
+    other_id = next(key for key, node in voters(leader).items()
+                    if node == other.get("/v1/agent/self")["Member"]["Name"])
+    equal(leader.http("DELETE", f"/v1/operator/raft/peer?id={other_id}").status,
+          409, "the removal of the last majority")
+    new = Node(binary, "-server", "-node=new", f"-retry-join={leader.address}",
+               config=FAST, data_dir=home / "new")
+    new.address = lost.address
+    new.start()
     until("it has no vote", lambda: name not in voters(leader).values(), 60)
+    check("new" in voters(leader).values(), "the replacement has no vote")
     until("the catalogue forgot it", lambda: name not in nodes(leader), 60)
-    members = leader.http("GET", "/v1/agent/members").json()
-    equal({each["Name"]: each["Status"] for each in members}[name], LEFT,
-          "its status")
-    lost.start()
-    until("it votes when it is back after all",
-          lambda: name in voters(leader).values(), 60)
+    equal(status_of(leader, name), LEFT, "its status")
+
+
+@test("force-leave -prune removes a failed third server")
+def _(binary, home):
+    leader, other, _, name = fail_follower(binary, home)
+    other.cli("force-leave", "-prune", name).ok()
+    until("it has no vote", lambda: len(voters(leader)) == 2)
+
+
+@test("a server that leaves beside a failed one does not take the quorum")
+def _(binary, home):
+    leader, other, _, _ = fail_follower(binary, home)
+    other.put("/v1/agent/leave")
+    other.wait()
+    until("one voter", lambda: len(voters(leader)) == 1)
+    leader.check_alive()
 
 
 @test("a living server that an operator removed stays out, whoever leads next")

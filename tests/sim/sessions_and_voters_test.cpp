@@ -123,7 +123,7 @@ TEST_CASE("steps of wall clocks and new leaders do not move a session's end") {
 TEST_CASE("a session without checks lasts for its TTL on a removed server") {
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
-    world cluster(with_members(seed, 3));
+    world cluster(with_members(seed, 5));
     REQUIRE(cluster.begin());
     REQUIRE(cluster.run_for(5s));
     REQUIRE(all_vote(cluster));
@@ -146,6 +146,22 @@ TEST_CASE("a session without checks lasts for its TTL on a removed server") {
     CHECK((health && health->status == model::check_status::critical));
     CHECK(cluster.run_until(
         [&] { return !leader.newest()->catalog.node(paused.name()); }, 15s));
+    CHECK_MESSAGE(cluster.is_sound(), cluster.checks().violation());
+  }
+}
+
+TEST_CASE("two of three servers have a leader after the third was down long") {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    CAPTURE(seed);
+    world cluster(with_members(seed, 3));
+    REQUIRE(cluster.begin());
+    REQUIRE(cluster.run_until([&] { return all_vote(cluster); }, 60s));
+    cluster.crash(2, {});
+    REQUIRE(cluster.run_for(60s));
+    cluster.crash(1, {});
+    REQUIRE(cluster.run_until([&] { return !cluster.leader(); }, 20s));
+    REQUIRE(cluster.start(2));
+    CHECK(cluster.run_until([&] { return cluster.leader().has_value(); }, 60s));
     CHECK_MESSAGE(cluster.is_sound(), cluster.checks().violation());
   }
 }

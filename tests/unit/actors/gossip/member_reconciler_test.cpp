@@ -299,7 +299,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a server that is back with a new id takes "
 TEST_CASE_FIXTURE(keeper_fixture, "a failed server leaves Raft, and then the "
                                   "members") {
   lead(true);
-  for (auto* name : {"me", "s1", "s2"}) {
+  for (auto* name : {"me", "s1", "s2", "s3"}) {
     know(name, true, 1min);
     news(change::joined, make_member(name, true));
   }

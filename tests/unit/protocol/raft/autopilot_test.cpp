@@ -69,26 +69,86 @@ known_server silent(known_server one, span time) {
   return one;
 }
 
+/// A cluster of voters that are named "a", "b" and so on. "a" leads.
+struct voters {
+  std::vector<known_server> known;
+  std::vector<seen_server> seen;
+
+  explicit voters(char count) {
+    for (char name = 'a'; name < 'a' + count; ++name) {
+      known.push_back({{name}, true, name == 'a', true, 1min});
+      seen.push_back({{name}});
+    }
+  }
+  void fail(std::size_t number, span time = 1min) {
+    known[number] = silent(known[number], time);
+    seen[number].state = presence::failed;
+  }
+  /// Empty unless the next change is a removal.
+  node_id removed(const autopilot_rules& rules = {}) const {
+    auto change = next_change(rules, known, seen);
+    return change && change->kind == change_kind::remove ? change->who : "";
+  }
+};
+
 TEST_CASE("a failed server is removed when it had time for a restart") {
-  auto seen = all_alive;
-  seen[1].state = presence::failed;
-  CHECK(!next_change({}, three, seen)); // Raft hears it
-  auto known = three;
-  known[1] = silent(known[1], 6s);
-  CHECK(!next_change({}, known, seen));
-  known[1].stable_for = 7s;
-  auto change = next_change({}, known, seen);
+  voters cluster(5);
+  cluster.seen[1].state = presence::failed;
+  CHECK(cluster.removed().empty()); // Raft hears it
+  cluster.fail(1, 6s);
+  CHECK(cluster.removed().empty());
+  cluster.fail(1, 7s);
+  CHECK(cluster.removed() == "b");
+  CHECK(cluster.removed({.removes_failed = false}).empty());
+  CHECK(cluster.removed({.voters_min = 4}) == "b");
+  CHECK(cluster.removed({.voters_min = 5}).empty());
+}
+
+TEST_CASE("a failed third voter stays until its replacement votes") {
+  voters cluster(3);
+  cluster.fail(2, 100h);
+  CHECK(!next_change({}, cluster.known, cluster.seen));
+  CHECK(cluster.removed({.voters_min = 2}).empty());
+  CHECK(to_forget({}, cluster.known, cluster.seen).empty());
+  cluster.known.push_back({"d", false, false, true, 1min});
+  cluster.seen.push_back({"d"});
+  auto change = next_change({}, cluster.known, cluster.seen);
   REQUIRE(change);
-  CHECK(change->kind == change_kind::remove);
-  CHECK(change->who == "b");
-  autopilot_rules keep;
-  keep.removes_failed = false;
-  CHECK(!next_change(keep, known, seen));
-  autopilot_rules guarded;
-  guarded.voters_min = 2;
-  CHECK(next_change(guarded, known, seen)); // two voters are left
-  guarded.voters_min = 3;
-  CHECK(!next_change(guarded, known, seen));
+  CHECK(change->kind == change_kind::promote);
+  cluster.known.back().votes = true;
+  CHECK(cluster.removed() == "c");
+}
+
+TEST_CASE("a failed non-voter goes although a failed third voter stays") {
+  voters cluster(4);
+  cluster.known[3].votes = false;
+  cluster.fail(2);
+  cluster.fail(3);
+  CHECK(cluster.removed() == "d");
+}
+
+TEST_CASE("a failed voter goes first if another one leaves the last majority") {
+  voters cluster(3);
+  cluster.fail(2);
+  cluster.seen[1].state = presence::left;
+  CHECK(cluster.removed() == "c");
+  cluster.known.pop_back();
+  CHECK(cluster.removed() == "b");
+  voters larger(4);
+  larger.fail(3);
+  larger.seen[1].state = presence::left;
+  CHECK(larger.removed() == "b");
+}
+
+TEST_CASE("an operator can remove a failed voter, but not the last majority") {
+  voters cluster(3);
+  CHECK(has_quorum_without("b", cluster.known));
+  cluster.fail(2, 0s);
+  CHECK(has_quorum_without("b", cluster.known));
+  cluster.fail(2);
+  CHECK(has_quorum_without("c", cluster.known));
+  CHECK(!has_quorum_without("b", cluster.known));
+  CHECK(!has_quorum_without("a", cluster.known));
 }
 
 TEST_CASE("failed servers are removed only when they are fewer than half") {
@@ -185,9 +245,10 @@ TEST_CASE_FIXTURE(lost_disk, "a voter that the leader has never met goes "
 TEST_CASE("servers that gossip does not know stay while Raft hears them") {
   CHECK(!next_change({}, three, {{"a"}}));
   CHECK(!next_change({}, three, {{"a"}, {"b"}}));
-  auto known = three;
-  known[2] = silent(known[2], 7s);
-  CHECK(next_change({}, known, {{"a"}, {"b"}}));
+  voters cluster(4);
+  cluster.fail(3, 7s);
+  cluster.seen.pop_back();
+  CHECK(cluster.removed() == "d");
 }
 
 } // namespace autopilot_test
