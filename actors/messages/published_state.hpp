@@ -9,6 +9,7 @@
 #include "storage/state/topic_indexes.hpp"
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <vector>
@@ -64,13 +65,34 @@ public:
     return version_.load(std::memory_order_acquire);
   }
 
+  // Other writes are applied among the parts of a restore, so only the applier
+  // sees the state that the last part replaces.
+
+  /// Makes `note_replaced` retain the state for this restore.
+  void await_restore(const std::string& id) const {
+    std::lock_guard guard(mutex_);
+    replaced_.try_emplace(id);
+  }
+  void note_replaced(const std::string& id, const storage::state& state) {
+    std::lock_guard guard(mutex_);
+    if (auto awaited = replaced_.find(id); awaited != replaced_.end())
+      awaited->second = std::make_shared<const storage::state>(state);
+  }
+  /// Ends the wait. Null if the last part has not been applied here.
+  state_ptr take_replaced(const std::string& id) const {
+    std::lock_guard guard(mutex_);
+    auto awaited = replaced_.extract(id);
+    return awaited ? std::move(awaited.mapped()) : nullptr;
+  }
+
   /// Covers at least the changes in the published snapshots.
   storage::topic_indexes topics;
 
 private:
-  mutable std::mutex mutex_; // guards `newest_` and `lent_`
+  mutable std::mutex mutex_; // guards `newest_`, `lent_` and `replaced_`
   state_ptr newest_ = std::make_shared<const storage::state>();
   mutable std::vector<state_ptr> lent_;
+  mutable std::map<std::string, state_ptr> replaced_; // by restore ID
   std::atomic<std::uint64_t> version_{0};
 };
 

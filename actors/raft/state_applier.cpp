@@ -150,6 +150,9 @@ void apply_here(state_applier_ptr self, apply_job& current, log_index at,
   auto& state = self->state;
   auto keys_before = current.changes.keys.size();
   auto& command = logged.what;
+  if (auto* part = std::get_if<model::restore_part>(&command);
+      part && part->last)
+    state.readers->note_replaced(part->id, state.state);
   auto began = state.metrics.now();
   auto outcome = storage::apply(state.state, at.value, command, current.changes,
                                 logged.when);

@@ -189,6 +189,9 @@ cluster_client_actor fake_raft::gate() const {
 
 model::outcome fake_raft::apply(const model::command& command) {
   auto changes = std::make_shared<model::change_set>();
+  if (auto* part = std::get_if<model::restore_part>(&command);
+      part && part->last)
+    readers->state.note_replaced(part->id, state_);
   auto done = storage::apply(state_, state_.applied + 1, command, *changes);
   auto snapshot = std::make_shared<const storage::state>(state_);
   readers->state.publish(snapshot);
