@@ -173,6 +173,8 @@ status feed_backup(const http::backup_reader& backup,
 // backup is only split into its records.
 constexpr std::uint64_t trial_restore_bytes_max = std::uint64_t{8} << 20;
 
+} // namespace
+
 status verify_backup(const http::range_source& written,
                      const http::backup_keys& keys,
                      const http::archive_facts& expected) {
@@ -195,6 +197,8 @@ status verify_backup(const http::range_source& written,
   auto restored = std::move(decoder).finish();
   return restored ? status() : restored.failure();
 }
+
+namespace {
 
 result<std::uint64_t> store_backup(const backup_folder& in,
                                    const backup_plan& plan,

@@ -3,6 +3,7 @@
 #include "actors/backup/backup_plan.hpp"
 #include "actors/backup/backup_store.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/backup_retention.hpp"
 
 #include <caf/stateful_actor.hpp>
@@ -11,6 +12,11 @@
 namespace praetor::actors {
 
 backup_label backup_label_of(const storage::state& contents);
+
+/// Reads a backup again, and checks that it is the expected archive.
+status verify_backup(const http::range_source& written,
+                     const http::backup_keys& keys,
+                     const http::archive_facts& expected);
 
 /// A state that is to become a backup. Local.
 struct backup_request {
