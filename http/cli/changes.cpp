@@ -90,10 +90,9 @@ public:
       auto got = ask(false);
       if (!got)
         return c_.refuse("Error querying Consul agent", got);
-      // Without -since, a journal of less than 15 minutes is no error.
-      if (got->status == 410 && !options_.since && since_ != long_ago &&
-          !parse_uint(since_)) {
-        since_ = long_ago;
+      if (got->status == 410 && since_ != long_ago &&
+          (is_default_start() || skips_to_restore())) {
+        begin_anew();
         continue;
       }
       if (got->status != 200)
@@ -118,9 +117,10 @@ public:
         note_loss(got ? client::explained(*got).text : got.failure().text);
         std::this_thread::sleep_for(pause_when_lost);
       } else if (got->status == 410 && since_ != long_ago) {
-        c_.refuse("Some changes were missed: the change history no longer "
-                  "contains all changes after " +
-                  since_ + ". Continuing from the oldest retained change.");
+        if (!is_default_start() && !skips_to_restore())
+          c_.refuse("Some changes were missed: the change history no longer "
+                    "contains all changes after " +
+                    since_ + ". Continuing from the oldest retained change.");
         begin_anew();
       } else if (got->status != 200) {
         return refuse(*got);
@@ -133,6 +133,27 @@ public:
   }
 
 private:
+  // Without -since, a history of less than 15 minutes is no error.
+  bool is_default_start() const {
+    return !options_.since && !parse_uint(since_);
+  }
+
+  // Returns whether the history begins with a restore, and says so.
+  bool skips_to_restore() {
+    auto request = api_.read("/v1/changes");
+    request.query.emplace_back("kind", "restore");
+    auto response = api_.call(request);
+    if (!response || response->status != 200)
+      return false;
+    auto restores = parse_json_document(response->body);
+    if (!restores || items_of(*restores).empty() ||
+        text_of(items_of(*restores).front(), "Kind") != "restore")
+      return false;
+    c_.warn("a restore has replaced the earlier change history; continuing "
+            "from the restore");
+    return true;
+  }
+
   result<client::response> ask(bool waits) {
     auto what = api_.read("/v1/changes");
     what.stop = &stop_requested();

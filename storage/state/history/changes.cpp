@@ -312,8 +312,12 @@ model::read_answer evaluate_journal(const state& from,
 }
 
 modify_index start_of(const state& from, const model::change_filter& by) {
+  // A restore supersedes all earlier changes, and every reader is told of it,
+  // so an earlier time leaves no gap.
+  const auto first = from.journal.begins_after();
   if (by.since_time != 0)
-    return from.journal.index_before(by.since_time);
+    return std::max(from.journal.index_before(by.since_time),
+                    from.restored == first + 1 ? first : 0);
   if (by.is_new)
     return newest_index(from);
   return by.since.value_or(from.journal.begins_after());
