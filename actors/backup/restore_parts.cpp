@@ -6,6 +6,7 @@
 #include "http/replies.hpp"
 #include "storage/state/quota/growth.hpp"
 #include "storage/state/restore/partial_restore.hpp"
+#include "storage/state/restore/restore_preview.hpp"
 #include "storage/state/restore/restore_rehearsal.hpp"
 
 namespace praetor::actors {
@@ -52,14 +53,21 @@ void report_part(http::json_writer& json, const std::string& name,
   json.field("Written", plan.written);
   json.field("Removed", plan.removed);
   json.field("Unchanged", plan.unchanged);
-  if (is_dry_run && !plan.deleted.empty()) {
-    json.key("Deleted");
+  auto report_names = [&](const auto& field, const auto& rest_field,
+                          const std::vector<std::string>& names,
+                          std::uint64_t unnamed) {
+    if (!is_dry_run || names.empty())
+      return;
+    json.key(field);
     json.begin_array();
-    for (const auto& record : plan.deleted)
+    for (const auto& record : names)
       json.string(record);
     json.end_array();
-    json.field("DeletedUnnamed", plan.deleted_unnamed);
-  }
+    json.field(rest_field, unnamed);
+  };
+  report_names("Deleted", "DeletedUnnamed", plan.deleted, plan.deleted_unnamed);
+  report_names("Overwritten", "OverwrittenUnnamed", plan.overwritten,
+               plan.overwritten_unnamed);
   json.end_object();
 }
 
@@ -155,6 +163,17 @@ restore_parts(snapshot_archiver_ptr self, const part_request& asked,
   else
     go_on(self, job);
   return promise;
+}
+
+http::rendered_ptr render_restore_preview(const part_request& request,
+                                          const storage::state& archived) {
+  std::string body;
+  http::json_writer json(body, request.pretty);
+  json.begin_array();
+  for (const auto& kind : storage::preview_restore(archived, *request.now))
+    report_part(json, kind.name, kind.plan, true);
+  json.end_array();
+  return http::json_reply(std::move(body), request.pretty);
 }
 
 } // namespace praetor::actors

@@ -22,10 +22,13 @@ status restore_spool::open_file() {
 
 // The log gets a copy of the parts, and a Raft snapshot of the state then takes
 // the place of this file.
+std::uint64_t restore_spool::needed_bytes() const {
+  return std::max(written_bytes_, state_bytes_) / 8 * 9;
+}
+
 status restore_spool::check_free_space() const {
   auto space = disk_->space(directory_);
-  auto needed = std::max(written_bytes_, state_bytes_) / 8 * 9;
-  if (!space || space->total == 0 || space->free >= needed)
+  if (!space || space->total == 0 || space->free >= needed_bytes())
     return {};
   return fail(errc::disk_full,
               "the disk of " + directory_ + " has only " +

@@ -23,6 +23,9 @@ public:
   bool is_written() const { return !encoder_; }
   std::uint64_t compressed_bytes() const { return written_bytes_; }
 
+  /// The free disk space that the rest of the restore needs.
+  std::uint64_t needed_bytes() const;
+
   result<std::string> read_part();
   bool is_read() const { return part_sizes_.empty(); }
 

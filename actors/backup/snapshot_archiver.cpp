@@ -7,6 +7,7 @@
 #include "actors/backup/restore_enrollment.hpp"
 #include "actors/backup/restore_memory.hpp"
 #include "actors/backup/restore_spool.hpp"
+#include "actors/backup/restore_undo.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -68,7 +69,8 @@ bool is_feature_enabled(snapshot_archiver_ptr self,
 struct restoring {
   std::string id;
   std::unique_ptr<restore_spool> spool;
-  std::string left_out; // reported to the client
+  std::optional<restore_undo> undo; // once the spool is written
+  std::string left_out;             // reported to the client
   std::vector<std::string> findings;
   std::uint64_t state_bytes = 0;
   std::uint64_t next = 0;
@@ -80,8 +82,12 @@ using restoring_ptr = std::shared_ptr<restoring>;
 void send_next(snapshot_archiver_ptr self, const restoring_ptr& job);
 
 void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
-             const std::string& why) {
+             const std::string& why, bool may_be_applied = false) {
   log::error("agent.snapshot: failed to restore the snapshot: {}", why);
+  if (may_be_applied)
+    job->undo->complete(job->next);
+  else
+    job->undo->discard();
   submit_restore(self, model::restore_abort{job->id}, {}, [](auto&) {});
   job->promise.deliver(http::error_reply(500, why));
 }
@@ -92,18 +98,34 @@ std::string interruption(const std::string& cause, bool is_last_part) {
          cause;
 }
 
-void finish(const restoring_ptr& job) {
+// Clients expect an empty body, so headers say what was left out and saved.
+http::rendered_ptr with_left_out(const http::rendered& response,
+                                 const std::string& left_out) {
+  auto answer = std::make_shared<http::rendered>(response);
+  if (!left_out.empty())
+    answer->headers.push_back({left_out_header, left_out});
+  return answer;
+}
+
+void report_restore(const restoring_ptr& job) {
   log::info("agent.snapshot: restored a snapshot of {} compressed bytes",
             job->spool->compressed_bytes());
-  // Clients expect an empty body, so a header says what was left out.
-  auto answer = std::make_shared<http::rendered>(*http::empty_reply(200));
-  if (!job->left_out.empty()) {
+  if (!job->left_out.empty())
     log::warn("agent.snapshot: the restore skipped record types that praetor "
               "does not support: {}",
               job->left_out);
-    answer->headers.push_back({left_out_header, job->left_out});
-  }
-  job->promise.deliver(with_findings(*answer, job->findings));
+  job->spool.reset();
+  job->undo->complete(job->next);
+  auto response = *with_left_out(*http::empty_reply(200), job->left_out);
+  response.headers.push_back(job->undo->header());
+  job->promise.deliver(with_findings(response, job->findings));
+}
+
+// A follower may learn of the outcome before it has applied the last part.
+void finish(snapshot_archiver_ptr self, const restoring_ptr& job) {
+  request(self, self->state.parts.cluster, at::read::value, read_mode::quorum)
+      .then([=](const read_index_reply&) { report_restore(job); },
+            [=](caf::error&) { report_restore(job); });
 }
 
 void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
@@ -132,9 +154,10 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
                                        0, done.failure.text.find(';')),
                                    last));
             else if (done.failure.code != errc::ok)
-              give_up(self, job, done.failure.text);
+              give_up(self, job, done.failure.text,
+                      done.failure.code == errc::in_doubt);
             else if (last)
-              finish(job);
+              finish(self, job);
             else
               send_next(self, job);
           },
@@ -144,7 +167,8 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
                                      ? "the servers commit no writes; their "
                                        "disks may be full"
                                      : self->system().render(why),
-                                 last));
+                                 last),
+                    last);
           });
 }
 
@@ -170,6 +194,8 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
                                        job->spool->compressed_bytes());
         !ok)
       return reject(500, ok.failure().text);
+    // The leader aborts a restore whose parts pause, so this comes first.
+    job->undo.emplace(self->state.parts, job->id, job->spool->needed_bytes());
     return send_next(self, job);
   }
   request(self, snapshot_archiver_actor(self), at::flush::value)
@@ -209,27 +235,48 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
   return {};
 }
 
+// Adapts the archived state to this cluster. Returns the response if the
+// cluster cannot restore it.
+http::rendered_ptr prepare_whole(snapshot_archiver_ptr self,
+                                 const model::stamp& when,
+                                 storage::state& archived) {
+  // Servers that record no history may be unable to read it.
+  if (!when && archived.journal.is_kept())
+    archived.journal.end();
+  if (auto cause = closed_gate_of(self, archived); !cause.empty())
+    return http::error_reply(503,
+                             "failed to restore the snapshot: its " + cause +
+                                 " feature (see 'praetor operator features')");
+  const auto running = self->state.parts.cluster_state->state.newest();
+  if (auto ok = prepare_enrollment(archived, *running); !ok)
+    return http::error_reply(400, "failed to restore the snapshot: " +
+                                      ok.failure().text);
+  return nullptr;
+}
+
+caf::typed_response_promise<http::rendered_ptr>
+preview_whole(snapshot_archiver_ptr self, const part_request& request,
+              opened_archive archive) {
+  auto promise = self->make_response_promise<http::rendered_ptr>();
+  auto response = prepare_whole(self, request.when, archive.state);
+  if (!response)
+    response = with_findings(
+        *with_left_out(*render_restore_preview(request, archive.state),
+                       archive.left_out),
+        archive.findings);
+  promise.deliver(response);
+  return promise;
+}
+
 caf::typed_response_promise<http::rendered_ptr>
 restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
               opened_archive archive) {
   auto promise = self->make_response_promise<http::rendered_ptr>();
-  // Servers that record no history may be unable to read it.
-  if (!given.when && archive.state.journal.is_kept())
-    archive.state.journal.end();
-  if (auto cause = closed_gate_of(self, archive.state); !cause.empty()) {
-    promise.deliver(http::error_reply(
-        503, "failed to restore the snapshot: its " + cause +
-                 " feature (see 'praetor operator features')"));
+  if (auto rejection = prepare_whole(self, given.when, archive.state)) {
+    promise.deliver(rejection);
     return promise;
   }
   const auto& parts = self->state.parts;
-  if (auto ok = prepare_enrollment(
-          archive.state, *parts.cluster_state->state.newest().shared());
-      !ok) {
-    promise.deliver(http::error_reply(400, "failed to restore the snapshot: " +
-                                               ok.failure().text));
-    return promise;
-  }
   storage::prepare_succession(
       archive.state, *parts.cluster_state->state.newest().shared(),
       is_feature_enabled(self, gossip::feature_id::release_0_7), wall_now());
@@ -310,7 +357,8 @@ snapshot_archiver(snapshot_archiver_ptr self,
         return receive_archive(self, given, restore_whole);
       },
       [=](at::install, const part_request& asked) {
-        return receive_archive(self, asked, restore_parts);
+        return asked.only.empty() ? receive_archive(self, asked, preview_whole)
+                                  : receive_archive(self, asked, restore_parts);
       },
       [=](at::install, const keys_request& asked) {
         return restore_keys(self, asked);
@@ -334,6 +382,7 @@ make_archiver_parts(cluster_client_actor cluster,
   auto parts = std::make_shared<snapshot_archiver_parts>();
   parts->cluster = std::move(cluster);
   parts->server_id = std::move(server_id);
+  parts->server_name = about.node_name;
   parts->make_id = about.make_id;
   parts->wall_clock = wall_now_ms;
   return parts;

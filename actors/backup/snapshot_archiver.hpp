@@ -1,11 +1,13 @@
 #pragma once
 
 #include "actors/backup/transfers.hpp"
+#include "actors/config/backup_settings.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/messages/shared_state.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/node_context.hpp"
 #include "storage/disk/memory_disk.hpp"
+#include "storage/disk/undo_files.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -23,10 +25,16 @@ struct snapshot_archiver_parts {
   std::shared_ptr<const shared_state> cluster_state =
       std::make_shared<shared_state>();
   node_id server_id = {};
+  std::string server_name = {};
   /// Holds the temporary file of a restore.
   std::shared_ptr<storage::disk> disk =
       std::make_shared<storage::memory_disk>();
   std::string data_dir = {};
+  /// Holds the states that restores replace, encrypted as `backups` demands.
+  std::shared_ptr<storage::undo_files> undo_files =
+      std::make_shared<storage::undo_files>(
+          std::make_shared<storage::memory_disk>(), "");
+  backup_settings backups = {};
   /// Returns free heap memory to the system. Other threads cannot reuse it.
   std::function<void()> release_memory = [] {};
 };
@@ -64,6 +72,10 @@ make_archiver_parts(cluster_client_actor cluster,
 caf::typed_response_promise<http::rendered_ptr>
 restore_parts(snapshot_archiver_ptr self, const part_request& asked,
               const opened_archive& archive);
+
+/// The response to the dry run of a whole restore.
+http::rendered_ptr render_restore_preview(const part_request& request,
+                                          const storage::state& archived);
 
 /// Restores a policy, a role or a config entry from the history.
 caf::typed_response_promise<http::rendered_ptr>

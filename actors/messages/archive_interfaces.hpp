@@ -35,7 +35,8 @@ struct full_restore_request {
   http::transfer_step step = {}; // of which `archive` is the chunk
 };
 
-/// Parts of an archive that are to be restored. Local.
+/// Parts of an archive that are to be restored. Without any, this is the dry
+/// run of a whole restore. Local.
 struct part_request {
   std::shared_ptr<const std::string> archive;
   std::vector<std::string> only; // "kv/app/"

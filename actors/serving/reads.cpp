@@ -264,7 +264,7 @@ void execute(const open_request& to, const serving_parts& with,
                                              model::access::write));
         if (reject_before_cutover(to, with, "saving or restoring a snapshot"))
           return;
-        if (!asked.only.empty())
+        if (!asked.only.empty() || asked.is_dry_run)
           return when_fresh(to, with, asked.options, [=, &with] {
             install_parts(to, with, http::snapshot_action(asked), archive);
           });

@@ -507,7 +507,9 @@ const command command_table[] = {
     {"snapshot restore", "Restore a snapshot", "[options] FILE",
      "Replaces the cluster state with the contents of a snapshot. With -only, "
      "replaces only the specified part. Records in the restored state that "
-     "were created after the snapshot are deleted.\nAgents register their "
+     "were created after the snapshot are deleted.\nBefore a whole restore, a "
+     "server saves the current state, and the command prints how to return to "
+     "it.\nAgents register their "
      "local services again through anti-entropy.\nFILE can also be a name "
      "from snapshot list, or an s3:// URL.",
      connection::servers, snapshot_restore},

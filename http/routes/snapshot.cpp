@@ -49,7 +49,7 @@ action snapshot_part(const call& c) {
   for (auto& [key, value] : c.from.query)
     if (key == "only")
       asked->only.push_back(value);
-  if (asked->only.empty())
+  if (asked->only.empty() && c.from.path == "/v1/snapshot/part")
     return refuse(400, "Missing ?only with the part to restore, such as "
                        "only=kv/app/");
   return settled;
@@ -111,7 +111,7 @@ constexpr auto snapshot_rows = std::to_array({
         "/v1/snapshot/part", snapshot_part, preset::restore,
         {{"PUT", "Restore parts of a snapshot", "array", "dc,only", "bytes"}}),
     route("/v1/snapshot/plan", snapshot_part, preset::restore,
-          {{"PUT", "Preview a partial restore", "array", "dc,only", "bytes"}}),
+          {{"PUT", "Preview a restore", "array", "dc,only", "bytes"}}),
 });
 
 } // namespace

@@ -86,7 +86,7 @@ def restores(binary, home):
     client.put("/v1/kv/app/a", "new", headers=ROOT)
     contains(restore("-only=kv/app/", "-dry-run").ok().out,
              "Would restore kv/app/: 1 written")
-    contains(restore("-dry-run").err, "-dry-run requires -only")
+    contains(restore("-dry-run").ok().out, "Would overwrite key app/a")
     for query in ("dry-run", "only=kv/app/"):
         equal(client.http("PUT", f"/v1/snapshot?{query}", archive.read_bytes(),
                           ROOT).status, 400)

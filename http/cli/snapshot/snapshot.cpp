@@ -59,12 +59,13 @@ result<std::string> extended_file_name(const client::client& api,
   return name;
 }
 
-std::string deleted_records(const boost::json::value& part) {
+std::string named_records(const boost::json::value& part,
+                          const std::string& field, const std::string& verb) {
   std::string text;
-  for (const auto& record : strings_of(member_of(part, "Deleted")))
-    text += "  Would delete " + printable(record) + "\n";
-  if (auto more = number_of(part, "DeletedUnnamed"); more > 0)
-    text += "  Would delete " + std::to_string(more) + " more\n";
+  for (const auto& record : strings_of(member_of(part, field)))
+    text += "  Would " + verb + " " + printable(record) + "\n";
+  if (auto more = number_of(part, field + "Unnamed"); more > 0)
+    text += "  Would " + verb + " " + std::to_string(more) + " more\n";
   return text;
 }
 
@@ -79,7 +80,8 @@ std::string restored_parts(const std::string& told, bool is_dry_run) {
               std::to_string(number_of(one, "Written")) + " written, " +
               std::to_string(number_of(one, "Removed")) + " removed, " +
               std::to_string(number_of(one, "Unchanged")) + " unchanged\n" +
-              deleted_records(one);
+              named_records(one, "Deleted", "delete") +
+              named_records(one, "Overwritten", "overwrite");
   return is_dry_run ? text + "Dry run: nothing was changed.\n" : text;
 }
 
@@ -101,6 +103,60 @@ result<snapshot_input> open_for_restore(const client::client& api,
     return bad_input("-encryption-key-file needs a file or URL; the servers "
                      "decrypt a listed backup with their own key file");
   return snapshot_input::open_listed(api, name);
+}
+
+// The flags that select the cluster, so that a printed command reaches it too.
+std::string connection_flags(const client::overrides& given) {
+  std::string text;
+  auto add = [&](const char* name, const std::optional<std::string>& value) {
+    if (!value)
+      return;
+    const char* quote =
+        value->find_first_of(" []()&;*?$") == std::string::npos ? "" : "'";
+    text += std::string(" -") + name + "=" + quote + *value + quote;
+  };
+  add("http-addr", given.address);
+  add("data-dir", given.data_dir);
+  add("datacenter", given.datacenter);
+  add("ca-file", given.ca_file);
+  add("ca-path", given.ca_path);
+  add("client-cert", given.client_cert);
+  add("client-key", given.client_key);
+  add("tls-server-name", given.tls_server_name);
+  add("token-file", given.token_file);
+  return text;
+}
+
+// This goes to standard error, because scripts for Consul compare the output.
+void explain_undo(call& c, const client::client& api, client::response& done) {
+  auto undo = parse_json_document(done.headers["x-praetor-undo"]);
+  if (!undo)
+    return; // Consul and earlier releases save nothing
+  const auto name = printable(text_of(*undo, "Name"));
+  const auto server = printable(text_of(*undo, "Server"));
+  const auto failure = printable(text_of(*undo, "Error"));
+  if (name.empty())
+    return c.warn("the previous state was not saved, so this restore cannot be "
+                  "undone: server " +
+                  server + ": " + failure);
+  const auto probe = api.call(api.read("/v1/snapshot/backups"));
+  const bool is_token_lost = probe && probe->status == 403;
+  auto flags = c.how;
+  if (is_token_lost)
+    flags.token_file.reset();
+  c.to.err << "Server " << server
+           << " saved the previous state. To return to it, run:\n"
+           << "  praetor snapshot restore" << connection_flags(flags) << " "
+           << name << '\n';
+  if (!failure.empty())
+    c.warn("that file may lack the writes that arrived during the restore: " +
+           failure);
+  if (is_token_lost)
+    c.to.err << "The restore has replaced your token, so use a management "
+                "token of the snapshot.\nIf you have none, run 'praetor acl "
+                "bootstrap'. If that reports a reset index,\nwrite the index "
+                "to DATA_DIR/acl-bootstrap-reset on the leader, and run it "
+                "again.\n";
 }
 
 } // namespace
@@ -146,23 +202,20 @@ int snapshot_restore(call& c) {
   bool is_dry_run = false;
   c.flags.boolean(
       "dry-run", is_dry_run,
-      "With -only, print what would change without changing anything.");
+      "Print what would be deleted or overwritten, without changing anything.");
   std::string key_file;
   declare_key_file_flag(c, key_file);
   if (auto code = parse_file_name(c))
     return *code;
-  if (is_dry_run && only.empty())
-    return c.refuse("-dry-run requires -only. To see what a full restore would "
-                    "write, run: praetor snapshot inspect FILE");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
   auto file = open_for_restore(*api, c.arguments()[0], key_file);
   if (!file)
     return c.refuse("Error opening snapshot file", file);
-  auto ask = api->write("PUT", only.empty() ? "/v1/snapshot"
-                               : is_dry_run ? "/v1/snapshot/plan"
-                                            : "/v1/snapshot/part");
+  auto ask = api->write("PUT", is_dry_run     ? "/v1/snapshot/plan"
+                               : only.empty() ? "/v1/snapshot"
+                                              : "/v1/snapshot/part");
   for (auto& part : only)
     ask.query.emplace_back("only", part);
   auto done = upload_snapshot(*api, ask, *file, c.to.err);
@@ -173,13 +226,15 @@ int snapshot_restore(call& c) {
       c.to.err << "[WARN] " << printable(finding) << '\n';
   auto parts = parse_json_document(done->body); // a full restore has none
   c.report(parts ? *parts : boost::json::array());
-  if (!only.empty()) {
+  tell_left_out(c, *done, "praetor");
+  if (!only.empty() || is_dry_run) {
     if (!c.wants_json())
       c.to.out << restored_parts(done->body, is_dry_run) << std::flush;
     return 0;
   }
-  tell_left_out(c, *done, "praetor");
-  return c.say("Restored snapshot");
+  c.say("Restored snapshot");
+  explain_undo(c, *api, *done);
+  return 0;
 }
 
 } // namespace praetor::http::cli

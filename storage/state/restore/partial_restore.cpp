@@ -305,16 +305,25 @@ constexpr std::pair<std::string_view, kind_of> part_names[] = {
     {"acl", kind_of::access},
 };
 
-} // namespace
-
-void restore_plan::name_deleted(const std::string& record) {
+void add_record_name(const std::string& record, std::vector<std::string>& names,
+                     std::uint64_t& unnamed) {
   // All tokens of a large cluster fit, in a response of a few megabytes.
   constexpr std::size_t names_max = 10'000;
   constexpr std::size_t name_bytes_max = 512;
-  if (deleted.size() < names_max)
-    deleted.push_back(record.substr(0, name_bytes_max));
+  if (names.size() < names_max)
+    names.push_back(record.substr(0, name_bytes_max));
   else
-    ++deleted_unnamed;
+    ++unnamed;
+}
+
+} // namespace
+
+void restore_plan::name_deleted(const std::string& record) {
+  add_record_name(record, deleted, deleted_unnamed);
+}
+
+void restore_plan::name_overwritten(const std::string& record) {
+  add_record_name(record, overwritten, overwritten_unnamed);
 }
 
 result<state_part> parse_state_part(std::string_view text) {

@@ -36,8 +36,12 @@ struct restore_plan {
   /// The first of the records that the commands delete, such as "policy web".
   std::vector<std::string> deleted = {};
   std::uint64_t deleted_unnamed = 0;
+  /// Likewise for the records that a whole restore overwrites.
+  std::vector<std::string> overwritten = {};
+  std::uint64_t overwritten_unnamed = 0;
 
   void name_deleted(const std::string& record);
+  void name_overwritten(const std::string& record);
 };
 
 /// Who asks, and when.

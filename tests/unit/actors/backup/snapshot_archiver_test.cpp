@@ -14,6 +14,7 @@ struct snapshot_archiver_fixture {
   tests::actor_world world;
   tests::fake_raft raft{world};
   int ids = 0;
+  std::shared_ptr<storage::undo_files> undo_files;
   snapshot_archiver_actor handle = world.spawn(snapshot_archiver, parts());
 
   std::shared_ptr<snapshot_archiver_parts> parts() {
@@ -21,6 +22,8 @@ struct snapshot_archiver_fixture {
     made->cluster = raft.gate();
     made->wall_clock = [] { return std::int64_t{1'700'000'000'123}; };
     made->make_id = [this] { return "restore-" + std::to_string(++ids); };
+    made->cluster_state = raft.readers;
+    undo_files = made->undo_files;
     return made;
   }
 
@@ -50,6 +53,15 @@ struct snapshot_archiver_fixture {
   http::rendered_ptr restore(std::string bytes) {
     return ask(full_restore_request{
         std::make_shared<const std::string>(std::move(bytes))});
+  }
+  std::vector<backup_entry> saved_states() {
+    return find_backups(*undo_files->list());
+  }
+  std::string saved_state() {
+    const auto files = saved_states();
+    REQUIRE(files.size() == 1);
+    return *undo_files->read(backup_name(files[0].created_at), 0,
+                             files[0].bytes);
   }
   std::string value(const std::string& key) {
     auto found =
@@ -125,6 +137,52 @@ TEST_CASE_FIXTURE(snapshot_archiver_fixture,
   CHECK(answer->status == 500);
   CHECK(*answer->body == "No cluster leader");
   REQUIRE(!raft.commands.empty());
+  CHECK(saved_states().empty());
+}
+
+TEST_CASE_FIXTURE(snapshot_archiver_fixture,
+                  "the saved state has the writes that arrived during the "
+                  "restore") {
+  auto archive = std::make_shared<const std::string>(save());
+  raft.set_key("early", "1");
+  raft.holds = true;
+  auto client = world.stand_in<caf::actor>([&](caf::event_based_actor* self) {
+    return caf::message_handler{[&, self](at::call) {
+      self->request(handle, caf::infinite, at::install::value,
+                    full_restore_request{archive})
+          .then([](const http::rendered_ptr&) {});
+    }};
+  });
+  world.tell(client, at::call::value);
+  world.settle();
+  CHECK(saved_states().size() == 1);
+  raft.set_key("late", "2");
+  raft.release();
+  world.settle();
+  REQUIRE(value("late") == "none");
+  CHECK(restore(saved_state())->status == 200);
+  CHECK(value("early") == "1");
+  CHECK(value("late") == "2");
+}
+
+TEST_CASE_FIXTURE(snapshot_archiver_fixture,
+                  "the dry run of a whole restore names the losses, and "
+                  "proposes nothing") {
+  raft.set_key("same", "1");
+  raft.set_key("changed", "1");
+  part_request request;
+  request.archive = std::make_shared<const std::string>(save());
+  raft.set_key("changed", "2");
+  raft.set_key("added", "2");
+  request.now = raft.readers->state.newest().shared();
+  request.is_dry_run = true;
+  const auto proposed = raft.commands.size();
+  CHECK(*ask(request)->body ==
+        R"([{"Part":"keys","Written":1,"Removed":1,"Unchanged":1,)"
+        R"("Deleted":["key added"],"DeletedUnnamed":0,)"
+        R"("Overwritten":["key changed"],"OverwrittenUnnamed":0}])");
+  CHECK(raft.commands.size() == proposed);
+  CHECK(saved_states().empty());
 }
 
 TEST_CASE_FIXTURE(snapshot_archiver_fixture,
