@@ -115,7 +115,11 @@ node_services::spawn_archiver(const node_environment& environment,
   if (!config().dev_mode) {
     deps->disk = environment.open_disk();
     deps->data_dir = config().data_dir;
+    deps->undo_files =
+        std::make_shared<storage::undo_files>(deps->disk, deps->data_dir);
   }
+  deps->backups = config().backups;
+  undo_files_ = deps->undo_files;
   // The simulator's scheduler allows no threads.
   return system.scheduler().detaches_utility_actors()
              ? system.spawn<caf::detached>(snapshot_archiver, std::move(deps))
@@ -183,7 +187,7 @@ void node_services::spawn_loop_services(const node_environment& environment) {
     services.watches = io::spawn_main(system, loop, blocking_queries,
                                       services.readers, time, random_seed());
     services.chance = prng(random_seed());
-    services.stored_backups = make_backup_access(config());
+    services.stored_backups = make_backup_access(config(), undo_files_);
     services.has_no_state = !config().server;
     services.next_ticket = [rng = std::make_shared<prng>(random_seed())] {
       return rng->next() | 1;

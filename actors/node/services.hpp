@@ -12,6 +12,10 @@
 #include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 
+namespace praetor::storage {
+class undo_files;
+}
+
 namespace praetor::actors {
 
 /// What differs between a real node and a simulated one.
@@ -92,7 +96,8 @@ private:
   void spawn_rpc_server(const node_environment& environment);
 
   datacenters_actor datacenters_;
-  std::shared_ptr<answer_store> store_; // of a client agent
+  std::shared_ptr<storage::undo_files> undo_files_; // of a server
+  std::shared_ptr<answer_store> store_;             // of a client agent
   server_rate_limiter rate_limiter_;
   std::shared_ptr<request_limit> limit_ = std::make_shared<request_limit>();
 };

@@ -20,6 +20,7 @@ struct backup_access {
   /// The server's own setting. It saves backups there before the cluster has a
   /// location, and while it cannot write to that.
   std::string own_path;
+  std::shared_ptr<storage::undo_files> undo_files;
   blocking_worker worker;
   std::atomic<int> pending = 0;
 };
@@ -57,16 +58,25 @@ result<std::string> list_own_backups(backup_access& access) {
   if (auto fallback = open_fallback(access))
     if (auto earlier = fallback->list())
       listing.fallback = {access.own_path, *earlier};
+  if (auto replaced = access.undo_files->list())
+    listing.before_restore = {access.undo_files->path(), *replaced};
   return http::cloud::encode_backup_listing(listing);
 }
 
 result<std::string> read_own_backup(backup_access& access,
                                     const http::backup_selector& backup) {
-  if (!access.store)
+  const http::range_source undo_file = std::bind_front(
+      &storage::undo_files::read, access.undo_files, backup.name);
+  const bool is_undo_file = static_cast<bool>(undo_file(0, 1));
+  if (!access.store && !is_undo_file)
     return fail(errc::not_found, "snapshot.path is not set on this server");
   auto keys = http::read_backup_keys(access.settings.encryption_key_file);
   if (!keys)
     return keys.failure();
+  if (is_undo_file) {
+    auto reader = http::backup_reader::open(undo_file, *keys);
+    return reader ? reader->part(backup.part) : reader.failure();
+  }
   const auto fallback = open_fallback(access);
   auto* store = fallback && fallback->read(backup.name, 0, 1)
                     ? fallback.get()
@@ -205,13 +215,16 @@ struct backup_call {
 
 } // namespace
 
-std::shared_ptr<backup_access> make_backup_access(const agent_config& config) {
+std::shared_ptr<backup_access>
+make_backup_access(const agent_config& config,
+                   std::shared_ptr<storage::undo_files> undo_files) {
   if (!config.server)
     return nullptr;
   const auto& settings = config.backups;
   auto access = std::make_shared<backup_access>();
   access->settings = settings;
   access->own_path = settings.path;
+  access->undo_files = std::move(undo_files);
   if (!settings.path.empty())
     access->store = open_backup_store(settings.path);
   return access;

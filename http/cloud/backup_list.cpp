@@ -32,12 +32,41 @@ backup_location decode_backup_location(const boost::json::value& encoded) {
   return location;
 }
 
+// Each of these files is on one server. Newest first, like the backups.
+boost::json::array
+render_undo_files(const std::vector<server_backups>& servers) {
+  std::multimap<wall_ns, boost::json::object, std::greater<>> by_time;
+  for (const auto& [server, listing] : servers) {
+    if (!listing)
+      continue;
+    const auto& [path, files] = listing->before_restore;
+    for (const auto& file : find_backups(files)) {
+      const auto name = backup_name(file.created_at);
+      by_time.emplace(
+          file.created_at,
+          boost::json::object{
+              {"Name", name},
+              {"Time", format_time(file.created_at / std::nano::den)},
+              {"Size", file.bytes},
+              {"Location", file_location(path, name)},
+              {"Servers", boost::json::array(1, boost::json::value(server))},
+              {"Key", file.key}});
+    }
+  }
+  boost::json::array rows;
+  for (auto& [time, row] : by_time)
+    rows.emplace_back(std::move(row));
+  return rows;
+}
+
 } // namespace
 
 std::string encode_backup_listing(const backup_listing& listing) {
   auto encoded = encode_backup_location(listing.current);
   if (!listing.fallback.files.empty())
     encoded["Fallback"] = encode_backup_location(listing.fallback);
+  if (!listing.before_restore.files.empty())
+    encoded["BeforeRestore"] = encode_backup_location(listing.before_restore);
   return serialize(encoded);
 }
 
@@ -47,7 +76,8 @@ result<backup_listing> decode_backup_listing(std::string_view json) {
     return document.failure();
   return backup_listing{
       decode_backup_location(*document),
-      decode_backup_location(member_of(*document, "Fallback"))};
+      decode_backup_location(member_of(*document, "Fallback")),
+      decode_backup_location(member_of(*document, "BeforeRestore"))};
 }
 
 std::string render_backup_list(const std::vector<server_backups>& servers,
@@ -89,9 +119,12 @@ std::string render_backup_list(const std::vector<server_backups>& servers,
                     {"NeedsJoin",
                      needs_join ? boost::json::value(*needs_join) : nullptr}});
   }
-  return serialize(boost::json::object{{"Cluster", running.cluster},
-                                       {"Backups", std::move(rows)},
-                                       {"Errors", std::move(errors)}});
+  boost::json::object list{{"Cluster", running.cluster},
+                           {"Backups", std::move(rows)},
+                           {"Errors", std::move(errors)}};
+  if (auto replaced = render_undo_files(servers); !replaced.empty())
+    list["BeforeRestore"] = std::move(replaced);
+  return serialize(list);
 }
 
 } // namespace praetor::http::cloud

@@ -14,7 +14,8 @@ struct backup_location {
 /// What one server finds.
 struct backup_listing {
   backup_location current;
-  backup_location fallback = {}; // its own, if the cluster has another
+  backup_location fallback = {};       // its own, if the cluster has another
+  backup_location before_restore = {}; // the states that restores replaced
 };
 
 /// Omits the files that are neither backups nor their labels.

@@ -84,7 +84,11 @@ result<snapshot_input> snapshot_input::open_listed(const client::client& api,
                      : "failed to list the backups: " + list.failure().text));
   if (!list)
     return failure;
-  for (const auto& backup : items_of(member_of(*list, "Backups"))) {
+  std::vector<boost::json::value> backups;
+  for (const auto* field : {"Backups", "BeforeRestore"})
+    for (const auto& backup : items_of(member_of(*list, field)))
+      backups.push_back(backup);
+  for (const auto& backup : backups) {
     if (text_of(backup, "Name") != name)
       continue;
     for (const auto& server : strings_of(member_of(backup, "Servers"))) {

@@ -87,6 +87,10 @@ int snapshot_list(call& c) {
     return c.refuse("Failed to list the backups", list);
   c.report(*list);
   c.say(backup_table(*list));
+  if (const auto& replaced = member_of(*list, "BeforeRestore");
+      !items_of(replaced).empty())
+    c.say("\nSaved before a restore:\n" +
+          backup_table(boost::json::object{{"Backups", replaced}}));
   warn_of_future_backups(c, *list);
   auto errors = items_of(member_of(*list, "Errors"));
   for (const auto& failure : errors)
