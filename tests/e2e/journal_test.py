@@ -209,6 +209,8 @@ def _(binary, home):
         one["Name"] for one in changes(old, "kind=leader&last=1")] == [name])
     old.kill()
     new = cluster.leader(cluster.others(old))
+    until("it has failed", lambda: "failed" in new.cli("members").out)
+    new.cli("force-leave", name).ok()
     until("it has left", lambda: [
         one for one in changes(new, f"kind=server&node={name}")
         if one["Action"] == "delete"], 60)
