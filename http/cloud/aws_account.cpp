@@ -25,7 +25,7 @@ std::string hmac_sha256(const std::string& key, std::string_view message) {
 // Prepares a request to the instance metadata service. Without a session token
 // (IMDSv2), the request falls back to IMDSv1.
 result<external_request> imds_request(const external_io& io, const char* path) {
-  if (equals_ignoring_case(io.variable("AWS_EC2_METADATA_DISABLED"), "true"))
+  if (is_aws_option_set(io, "AWS_EC2_METADATA_DISABLED"))
     return fail(errc::denied, "AWS_EC2_METADATA_DISABLED is set");
   auto base = first_nonempty({io.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT"),
                               "http://169.254.169.254"});
@@ -187,7 +187,7 @@ std::string aws_endpoint(const std::string& service, const std::string& region,
                          const external_io& io) {
   auto variable = "AWS_ENDPOINT_URL_" + upper_case(service);
   auto* domain = region.starts_with("cn-") ? ".amazonaws.com.cn"
-                 : io.variable("AWS_USE_DUALSTACK_ENDPOINT") == "true"
+                 : is_aws_option_set(io, "AWS_USE_DUALSTACK_ENDPOINT")
                      ? ".api.aws"
                      : ".amazonaws.com";
   return first_nonempty({io.variable(variable), io.variable("AWS_ENDPOINT_URL"),

@@ -6,7 +6,8 @@
 
 namespace praetor::http::cloud {
 
-/// The settings of one profile, with their names in lower case.
+/// The settings of one profile, with their names in lower case. A sub-setting
+/// has a name such as "s3.endpoint_url".
 form_fields parse_aws_profile(std::string_view text, std::string_view profile);
 
 struct aws_profile {
@@ -17,5 +18,19 @@ struct aws_profile {
 
 /// The selected profile of both files, in the order of precedence.
 std::vector<aws_profile> read_aws_profiles(const external_io& io);
+
+/// Whether a variable such as AWS_USE_FIPS_ENDPOINT is true.
+bool is_aws_option_set(const external_io& io, const std::string& variable);
+
+struct aws_use {
+  std::string service; // such as "s3"
+  /// Whether praetor's own settings name these, which overrides AWS's.
+  bool has_endpoint = false;
+  bool has_key = false;
+};
+
+/// Fails if the environment or the profile selects an identity or a host that
+/// praetor cannot use, so that it never uses another instead. Sends no request.
+status check_aws_settings(const aws_use& use, const external_io& io);
 
 } // namespace praetor::http::cloud

@@ -1,5 +1,6 @@
 #include "http/cloud/s3_bucket.hpp"
 
+#include "http/cloud/aws_profile.hpp"
 #include "http/cloud/documents.hpp"
 #include "http/json/base64.hpp"
 #include "http/options.hpp"
@@ -69,17 +70,25 @@ s3_bucket::s3_bucket(s3_location location)
 s3_bucket::s3_bucket(s3_location location, external_io io,
                      std::function<void(span)> pause)
     : location_(std::move(location)), io_(std::move(io)),
-      pause_(std::move(pause)) {
+      pause_(std::move(pause)),
+      has_endpoint_in_url_(!location_.endpoint.empty()) {
   location_.endpoint =
       first_nonempty({location_.endpoint, io_.variable("AWS_ENDPOINT_URL_S3"),
                       io_.variable("AWS_ENDPOINT_URL")});
 }
 
+status s3_bucket::check_settings() const {
+  return check_aws_settings({"s3", has_endpoint_in_url_}, io_);
+}
+
 result<std::string> s3_bucket::url_of(const operation& call) const {
   const auto& [bucket, prefix, endpoint, region, is_path_style, sse, kms_key] =
       location_;
+  const auto* service = is_aws_option_set(io_, "AWS_USE_DUALSTACK_ENDPOINT")
+                            ? "https://s3.dualstack."
+                            : "https://s3.";
   auto base = client::split_url(
-      first_nonempty({endpoint, "https://s3." + region + ".amazonaws.com" +
+      first_nonempty({endpoint, service + region + ".amazonaws.com" +
                                     (region.starts_with("cn-") ? ".cn" : "")}));
   if (!base)
     return named("invalid S3 endpoint", base.failure());
@@ -104,6 +113,8 @@ result<std::string> s3_bucket::url_of(const operation& call) const {
 result<external_request> s3_bucket::prepare(const operation& call) {
   const auto now = io_.unix_seconds();
   if (!account_ || std::abs(now - account_time_) > s3_credential_seconds) {
+    if (auto ok = check_settings(); !ok)
+      return ok.failure();
     if (location_.region.empty() || is_region_guessed_) {
       auto region = default_aws_region(io_, !location_.endpoint.empty());
       is_region_guessed_ = region.empty();

@@ -21,6 +21,8 @@ public:
   s3_bucket(s3_location location, external_io io,
             std::function<void(span)> pause);
 
+  /// Fails if AWS's settings cannot be honoured. Sends no request.
+  status check_settings() const;
   result<std::vector<stored_file>> list();
   /// Returns fewer than `size` bytes only at the end of the object.
   result<std::string> read(const std::string& name, std::uint64_t offset,
@@ -64,6 +66,7 @@ private:
   s3_location location_;
   external_io io_;
   std::function<void(span)> pause_;
+  bool has_endpoint_in_url_;
   std::optional<aws_account> account_;
   std::int64_t account_time_ = 0;
   bool is_region_guessed_ = false;

@@ -244,11 +244,61 @@ TEST_CASE_FIXTURE(scripted_s3, "credentials files have AWS's syntax") {
       CHECK(requests.back().headers["Authorization"].starts_with(
           "AWS4-HMAC-SHA256 Credential=id/"));
     }
-  contents = {{"/.aws/config", "[profile p]\nrole_arn=r"}};
+  contents = {{"/.aws/config", "[profile p]\nregion=r"}};
   CHECK(upload(1).failure().text.ends_with(
-      "are not set; /.aws/credentials: no file; /.aws/config: role_arn is not "
-      "supported; the role of the container or instance: "
+      "are not set; /.aws/credentials: no file; /.aws/config: profile p lacks "
+      "aws_access_key_id; the role of the container or instance: "
       "AWS_EC2_METADATA_DISABLED is set"));
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "no other identity replaces that of a profile") {
+  variables = {{"AWS_PROFILE", "p"}};
+  CHECK(upload(1).failure().text.starts_with("failed to find the AWS profile"));
+  for (const std::string key :
+       {"role_arn", "credential_process", "sso_session", "sso_start_url",
+        "web_identity_token_file", "login_session",
+        "ec2_metadata_service_endpoint"}) {
+    contents = {{"/.aws/config", "[profile p]\n" + key + " = x"}};
+    CHECK(upload(1).failure().text.starts_with(key + " in the AWS profile p"));
+  }
+  contents = {{"/.aws/credentials", "[p]\naws_access_key_id=id"}};
+  CHECK_FALSE(upload(1));
+  contents["/.aws/credentials"] += "\naws_secret_access_key=s";
+  CHECK(open().check_settings());
+  contents["/.aws/config"] = "[profile p]\nrole_arn=r\nsource_profile=p";
+  CHECK_FALSE(upload(1));
+  CHECK(requests.empty());
+  variables["AWS_ACCESS_KEY_ID"] = "id"; // AWS's tools prefer it too
+  CHECK(open().check_settings());
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "AWS's host replaces no configured endpoint") {
+  for (const std::string setting :
+       {"endpoint_url = http://e", "services = s", "use_fips_endpoint = true",
+        "use_dualstack_endpoint = true", "s3 =\n  endpoint_url = http://e",
+        "s3 =\n  use_accelerate_endpoint = true"}) {
+    contents = {{"/.aws/config", "[default]\n" + setting}};
+    CHECK(upload(1).failure().code == errc::unsupported);
+    CHECK(open("s3://abc?endpoint=http://e").check_settings());
+  }
+  contents = {{"/.aws/config", "[default]\nuse_fips_endpoint = False"}};
+  CHECK(open().check_settings());
+  variables["AWS_USE_FIPS_ENDPOINT"] = "true";
+  CHECK_FALSE(upload(1));
+  variables["AWS_ENDPOINT_URL"] = "no-scheme";
+  CHECK(upload(1).failure().text.starts_with("AWS_ENDPOINT_URL: "));
+  variables["AWS_ENDPOINT_URL_S3"] = "http://e";
+  CHECK(open().check_settings());
+  variables["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"] = "true";
+  CHECK_FALSE(upload(1));
+  CHECK(requests.empty());
+}
+
+TEST_CASE_FIXTURE(scripted_s3, "a dual-stack endpoint applies to buckets too") {
+  variables["AWS_USE_DUALSTACK_ENDPOINT"] = "true";
+  respond(200);
+  REQUIRE(upload(1));
+  CHECK(requests[0].url.starts_with("https://bucket.s3.dualstack.us-east-1."));
 }
 
 } // namespace praetor::http::cloud::s3_bucket_test
