@@ -352,9 +352,8 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   made->readers = core.readers;
   made->reports = std::move(reports);
   made->time = &on;
-  made->target = {wanted.path, wanted.interval,
-                  static_cast<std::size_t>(wanted.retain), "",
-                  wanted.encryption_key_file};
+  made->target = {
+      wanted.path, wanted.interval, {}, "", wanted.encryption_key_file};
   made->awaits_trust = config.tls.enrollment.is_applied;
   auto keeper = io::spawn_main(system, &on, backup_keeper, std::move(made));
   caf::anon_send(core.raft, at::subscribe::value,

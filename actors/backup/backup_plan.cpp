@@ -76,9 +76,9 @@ std::string describe_backup_conflict(const model::backup_choices& own,
   compare("snapshot.interval", own.interval,
           cluster.interval.value_or(defaults.interval),
           [](span interval) { return format_duration(interval); });
-  compare("snapshot.retain", own.retain,
-          cluster.retain.value_or(defaults.retain),
-          [](int count) { return std::to_string(count); });
+  compare(
+      "snapshot.retain", own.retain, cluster.retain.value_or(-1),
+      [](int count) { return count < 0 ? "unset" : std::to_string(count); });
   compare(
       "the encryption key", own.key, cluster.key.value_or(""),
       [](const std::string& key) { return key.empty() ? no_backup_key : key; });
@@ -117,17 +117,21 @@ void select_backup_path(const backup_settings& own, const std::string& shared,
 }
 
 // Expiry cannot be undone, so in a conflict the setting that keeps more counts.
-std::size_t backups_to_retain(const backup_settings& own,
-                              const model::backup_choices& cluster,
-                              const std::string& path) {
+backup_retention backups_to_retain(const backup_settings& own,
+                                   const model::backup_choices& cluster,
+                                   const std::string& path) {
   constexpr int unlimited = 0;
   const bool is_moved =
       own.has_path && path != own.path && path != shared_backup_path(own.path);
-  auto count =
-      cluster.retain.value_or(is_moved ? backup_settings().retain : own.retain);
+  const int standard = backup_settings().retain;
+  // A count that was inherited at the enrollment is not marked as set.
+  const bool has_own_count = own.has_retain || own.retain != standard;
+  auto count = cluster.retain.value_or(is_moved ? standard : own.retain);
   if (own.has_retain && count != unlimited)
     count = own.retain == unlimited ? unlimited : std::max(count, own.retain);
-  return static_cast<std::size_t>(count);
+  return {static_cast<std::size_t>(count), count != unlimited &&
+                                               !cluster.retain &&
+                                               (is_moved || !has_own_count)};
 }
 
 } // namespace
@@ -154,13 +158,15 @@ backup_plan plan_backups(const std::string& server_id,
     decide_backup_policy(policy, with_inherited_choices(choices, own), servers);
   }
   backup_plan plan;
-  plan.target = {own.path, cluster.interval.value_or(own.interval), 0,
+  plan.target = {own.path,
+                 cluster.interval.value_or(own.interval),
+                 {},
                  cluster.key.value_or(choices.key.value_or("")),
                  backup_key_file(own, cluster)};
   plan.keys = select_backup_keys(plan.target, read_keys);
   if (cluster.path)
     select_backup_path(own, *cluster.path, plan);
-  plan.target.retain = backups_to_retain(own, cluster, plan.target.path);
+  plan.target.retention = backups_to_retain(own, cluster, plan.target.path);
   if (!context.is_shared || !context.servers.contains(server_id))
     return plan;
   plan.conflict = describe_backup_conflict(choices, cluster);

@@ -3,7 +3,7 @@
 // What the leader tells about its backups: to its metrics, and over the API.
 
 #include "actors/base/shared_cell.hpp"
-#include "protocol/base/backup_catalog.hpp"
+#include "protocol/base/backup_retention.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -15,8 +15,8 @@ namespace praetor::actors {
 struct backup_target {
   std::string path; // empty: no backups are saved
   span interval{};
-  std::size_t retain = 0; // 0: all
-  std::string key;        // its fingerprint; empty: no encryption
+  backup_retention retention;
+  std::string key; // its fingerprint; empty: no encryption
   std::string key_file;
 };
 

@@ -259,11 +259,10 @@ status save(backup_writer_state& state, const backup_request& request,
     return inventory ? bytes.failure() : inventory.failure();
   }
   saved.bytes = *bytes;
-  auto removed =
-      inventory
-          ? remove_backup_files(in, inventory->expired_files(
-                                        in.writer, request.now, target.retain))
-          : inventory.failure();
+  auto removed = inventory ? remove_backup_files(in, inventory->expired_files(
+                                                         in.writer, request.now,
+                                                         target.retention))
+                           : inventory.failure();
   process_jobs().report(backup_retention_job, removed);
   if (!removed)
     log::warn("agent.snapshot: failed to remove old backups: {}",

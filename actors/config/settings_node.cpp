@@ -66,11 +66,14 @@ constexpr setting node_table[] = {
           "empty, scheduled backups are disabled."),
     FIXED("snapshot.encryption_key_file", config.backups.encryption_key_file,
           "File with keys from `praetor keygen`, one on each line. The first "
-          "encrypts scheduled backups, and all of them decrypt."),
+          "encrypts scheduled backups, and all of them decrypt. A new bucket "
+          "or network directory needs a key, or an explicit \"\" for none."),
     FIXED("snapshot.interval", config.backups.interval,
           "Time between scheduled backups."),
     FIXED("snapshot.retain", config.backups.retain,
-          "Number of scheduled backups to retain. 0 retains all of them."),
+          "Number of scheduled backups to retain. 0 retains all of them. "
+          "Unless this is set, one backup also stays for each of the last 24 "
+          "hours, 7 days and 5 weeks."),
     FIXED("outage.serve_stale", config.outage.serve_stale,
           "While no server responds, a client agent answers DNS queries and "
           "stale reads from its copy of what the host has read. It saves "

@@ -92,7 +92,8 @@ http::backup_status describe_backups(const backup_report& report, wall_ns now) {
     status.location = target->path;
     status.interval_seconds =
         static_cast<std::uint64_t>(target->interval / std::chrono::seconds(1));
-    status.retain = target->retain;
+    status.retain = target->retention.newest;
+    status.is_thinned = target->retention.thins;
     status.key = target->key;
   }
   return status;

@@ -81,14 +81,15 @@ function backup_list(view) {
       count(list.Backups.length, 'backup')}, run `, command('praetor snapshot list'))];
 }
 
-function schedule_facts({ Last, Location, IntervalSeconds, Retain, Key }, list) {
+function schedule_facts({ Last, Location, IntervalSeconds, Retain, Thinned, Key }, list) {
   // A new leader may not see the backups on its predecessor's disk.
   const listed = list?.Backups.find(backup => list.Cluster && backup.Cluster === list.Cluster);
   return facts(
     ['Last successful backup', Last ? `${duration(Math.max(Last.AgeSeconds, 1))} ago`
       : listed ? moment(listed.Time) : 'none'],
     ...Location ? [['Location', shown(Location)],
-      ['Schedule', `every ${duration(IntervalSeconds)}, keeping ${Retain || 'all'}`],
+      ['Schedule', `every ${duration(IntervalSeconds)}, keeping ${Retain || 'all'}${
+        Thinned ? ', and older ones by hour, day and week' : ''}`],
       ['Encryption key', Key || 'none']] : []);
 }
 

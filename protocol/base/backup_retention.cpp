@@ -3,6 +3,7 @@
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace praetor {
 namespace {
@@ -11,6 +12,29 @@ constexpr std::size_t marker_id_digits = 12;
 constexpr std::size_t marker_address_digits = 4;
 // Keeps the name of a marker within 255 bytes.
 constexpr std::size_t marker_servers_max = 11;
+
+struct thinning_step {
+  span period;
+  std::size_t count;
+};
+
+// The current period counts, so five weeks reach back at least four.
+constexpr std::array thinning_steps{thinning_step{std::chrono::hours(1), 24},
+                                    thinning_step{std::chrono::days(1), 7},
+                                    thinning_step{std::chrono::weeks(1), 5}};
+
+// Unlike the last backup of a period, the first one never changes, so servers
+// that expire their copies at different times keep the same ones.
+void keep_first_of_periods(const backup_times& backups,
+                           const thinning_step& step, backup_times& expired) {
+  auto end = backups.end();
+  for (std::size_t kept = 0; kept < step.count && end != backups.begin();
+       ++kept) {
+    const auto last = *std::prev(end);
+    end = backups.lower_bound(last - last % step.period.count());
+    expired.erase(*end);
+  }
+}
 
 std::string marker_digest(std::string_view text, std::size_t digits) {
   constexpr std::string_view alphabet = "0123456789abcdef";
@@ -30,6 +54,21 @@ std::string marker_servers(const backup_servers& servers) {
 }
 
 } // namespace
+
+backup_times expired_backups(backup_times backups, wall_ns saved_at,
+                             const backup_retention& retention) {
+  backups.erase(backups.upper_bound(saved_at), backups.end());
+  backups.insert(saved_at);
+  if (retention.newest == 0 || backups.size() <= retention.newest)
+    return {};
+  backup_times expired(
+      backups.begin(),
+      std::prev(backups.end(), static_cast<std::ptrdiff_t>(retention.newest)));
+  if (retention.thins)
+    for (const auto& step : thinning_steps)
+      keep_first_of_periods(backups, step, expired);
+  return expired;
+}
 
 std::string new_backup_writer(const backup_servers& servers, wall_ns now) {
   return marker_digest(std::to_string(now) + marker_servers(servers),
@@ -142,13 +181,22 @@ std::optional<backup_entry> backup_inventory::latest(const std::string& writer,
 
 std::vector<std::string>
 backup_inventory::expired_files(const std::string& writer, wall_ns saved_at,
-                                std::size_t retain) const {
+                                const backup_retention& retention) const {
+  backup_times backups;
+  for (const auto& [time, group] : groups_)
+    if (group.writer == writer && group.backup)
+      backups.insert(time);
+  return files_of(writer, saved_at,
+                  expired_backups(std::move(backups), saved_at, retention));
+}
+
+std::vector<std::string>
+backup_inventory::files_of(const std::string& writer, wall_ns saved_at,
+                           const backup_times& backups) const {
   std::vector<std::string> expired;
-  std::size_t count = 1;
   for (auto next = groups_.lower_bound(saved_at); next != groups_.begin();) {
     const auto& [time, group] = *--next;
-    if (group.writer != writer ||
-        (group.backup && (retain == 0 || ++count <= retain)))
+    if (group.writer != writer || (group.backup && !backups.contains(time)))
       continue;
     expired.insert(expired.end(), group.companions.begin(),
                    group.companions.end());

@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 
 namespace praetor {
 
@@ -20,6 +21,23 @@ inline constexpr const char* unknown_backup_writer = "unknown";
 
 /// The addresses of the servers in the Raft configuration, by node ID.
 using backup_servers = std::map<std::string, std::string>;
+
+/// Backups, by the times in their names.
+using backup_times = std::set<wall_ns>;
+
+struct backup_retention {
+  std::size_t newest = 0; // 0: all
+  /// Also keeps the first backup of each recent hour, day and week.
+  bool thins = false;
+};
+
+inline constexpr backup_retention default_backup_retention{30, true};
+
+/// The backups that expire once the one of `saved_at` exists. Those with later
+/// times neither expire nor count, so that a wrong clock cannot displace new
+/// backups. Only periods that have a backup count, so an outage expires none.
+backup_times expired_backups(backup_times backups, wall_ns saved_at,
+                             const backup_retention& retention);
 
 std::string new_backup_writer(const backup_servers& servers, wall_ns now);
 
@@ -56,11 +74,14 @@ public:
   std::optional<backup_entry> latest(const std::string& writer,
                                      wall_ns time_max) const;
   /// The files to delete, in order, after the backup of `saved_at` was
-  /// verified; `retain` 0 expires no backup. Those with later times neither
-  /// expire nor count, so that a wrong clock cannot displace new backups.
-  std::vector<std::string> expired_files(const std::string& writer,
-                                         wall_ns saved_at,
-                                         std::size_t retain) const;
+  /// verified.
+  std::vector<std::string>
+  expired_files(const std::string& writer, wall_ns saved_at,
+                const backup_retention& retention) const;
+  /// The files of these backups, in the order of their deletion, and the
+  /// writer's markers that have no backup. Only those before `saved_at`.
+  std::vector<std::string> files_of(const std::string& writer, wall_ns saved_at,
+                                    const backup_times& backups) const;
   /// Names the other writers that have a backup in (after, until], and the
   /// command that deletes their backups. Empty if there are none.
   std::string describe_others(const std::string& writer,

@@ -134,8 +134,7 @@ status snapshot_saver::expire(const std::vector<stored_file>& files,
     say("WARN",
         "Snapshots of another cluster or an earlier release never expire: " +
             others);
-  auto expired = inventory.expired_files(
-      writer, saved_at, static_cast<std::size_t>(given_.retain));
+  auto expired = inventory.expired_files(writer, saved_at, given_.retention());
   for (const auto& file : files)
     if (is_incomplete_backup(file.name))
       expired.push_back(file.name);

@@ -114,8 +114,10 @@ void snapshot_agent_settings::declare(flag_set& to) {
   to.duration("interval", interval,
               "Interval between snapshots. 0 saves one snapshot and exits. "
               "Defaults to 1h.");
-  to.number("retain", retain,
-            "Number of snapshots to retain. 0 retains all. Defaults to 30.");
+  to.number(
+      "retain", retain,
+      "Number of snapshots to retain. 0 retains all. By default, the newest 30 "
+      "stay, and one for each of the last 24 hours, 7 days and 5 weeks.");
   to.text("local-path", path,
           "Existing directory to save snapshots in. Defaults to the current "
           "directory.");
@@ -133,6 +135,12 @@ void snapshot_agent_settings::declare(flag_set& to) {
               "deregistered. Defaults to 72h.");
   to.texts("config-file", files,
            "HCL or JSON configuration file. Flags override its settings.");
+}
+
+backup_retention snapshot_agent_settings::retention() const {
+  if (retain == unset)
+    return default_backup_retention;
+  return {static_cast<std::size_t>(retain)};
 }
 
 status read_agent_file(std::string_view text, snapshot_agent_settings& into,
@@ -153,7 +161,7 @@ std::string problem_with(const snapshot_agent_settings& given) {
   if (given.interval != span{} && given.interval < interval_min)
     return "-interval is " + format_duration(given.interval) +
            ", but must be 0 or at least " + format_duration(interval_min);
-  if (given.retain < 0)
+  if (given.retain < 0 && given.retain != snapshot_agent_settings::unset)
     return "-retain is " + std::to_string(given.retain) +
            ", but must be at least 0";
   if (given.failures_max < 1)

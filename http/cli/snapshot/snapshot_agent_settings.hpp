@@ -4,12 +4,15 @@
 // for Consul's. A setting that cannot be followed is refused.
 
 #include "http/cli/call.hpp"
+#include "protocol/base/backup_retention.hpp"
 
 namespace praetor::http::cli {
 
 struct snapshot_agent_settings {
+  static constexpr std::int64_t unset = INT64_MIN;
+
   span interval = std::chrono::hours(1); // 0: save once and end
-  std::int64_t retain = 30;              // 0: all
+  std::int64_t retain = unset;           // 0: all
   std::string path = ".";
   std::string lock_key = "consul-snapshot/lock";
   /// Failures in a row after which another agent has its turn.
@@ -20,6 +23,7 @@ struct snapshot_agent_settings {
   std::vector<std::string> files;
 
   void declare(flag_set& to);
+  backup_retention retention() const;
 };
 
 /// Reads the text of a file, in HCL or JSON, over the settings and those of the

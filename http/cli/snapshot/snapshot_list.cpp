@@ -132,7 +132,7 @@ int snapshot_delete(call& c) {
   if (is_confirmed)
     for (const auto& writer : writers)
       if (auto ok = remove_stored_files(
-              path, inventory.expired_files(writer, INT64_MAX, 1));
+              path, inventory.expired_files(writer, INT64_MAX, {1}));
           !ok)
         return c.refuse("Failed to delete the backups", ok);
   c.report(boost::json::object{{"Backups", std::move(names)},

@@ -187,6 +187,7 @@ rendered_ptr render_backup_status(const backup_status& backups, bool pretty) {
     json.field("Location", backups.location);
     json.field("IntervalSeconds", backups.interval_seconds);
     json.field("Retain", backups.retain);
+    json.field("Thinned", backups.is_thinned);
     json.field("Key", backups.key);
     json.field("Warning", backups.warning);
   }

@@ -57,6 +57,7 @@ struct backup_status {
   std::string location;
   std::uint64_t interval_seconds = 0;
   std::uint64_t retain = 0;
+  bool is_thinned = false; // older backups stay for hours, days and weeks
   std::string key;
   std::string warning;
   std::string failure; // why the last attempt failed; empty if it succeeded

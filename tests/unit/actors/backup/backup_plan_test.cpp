@@ -83,9 +83,19 @@ TEST_CASE_FIXTURE(three_servers,
   settle();
   leader = "b";
   hosts["a"].settings.retain = 168;
-  CHECK(settle().target.retain == 168);
+  CHECK(settle().target.retention.newest == 168);
   hosts["a"] = {};
-  CHECK(settle().target.retain == 30);
+  CHECK(settle().target.retention.newest == 30);
+}
+
+TEST_CASE_FIXTURE(three_servers, "only the default retention thins") {
+  CHECK(settle().target.retention.thins);
+  hosts["b"].settings.has_retain = true;
+  CHECK(settle().target.retention.thins);
+  CHECK(plan("b").conflict == "snapshot.retain is 30 instead of unset");
+  hosts["a"].settings.has_retain = true;
+  CHECK_FALSE(settle().target.retention.thins);
+  CHECK_FALSE(plan("c").target.retention.thins);
 }
 
 TEST_CASE_FIXTURE(three_servers, "an election expires no backup early") {
@@ -96,12 +106,12 @@ TEST_CASE_FIXTURE(three_servers, "an election expires no backup early") {
   settle();
   leader = "c";
   CHECK(settle().target.path == "s3://one");
-  CHECK(settle().target.retain == 30);
+  CHECK(settle().target.retention.newest == 30);
   leader = "a";
-  CHECK(settle().target.retain == 30);
+  CHECK(settle().target.retention.newest == 30);
   hosts["c"].settings.retain = 0;
   leader = "c";
-  CHECK(settle().target.retain == 0);
+  CHECK(settle().target.retention.newest == 0);
 }
 
 TEST_CASE_FIXTURE(three_servers, "a directory does not displace a bucket") {

@@ -27,7 +27,9 @@ TEST_CASE_FIXTURE(file, "a file of Consul's agent is read, in both languages") {
       "max_failures": 2, "local_scratch_path": ""},
     "local_storage": {"path": "/b"}}})") == "");
   CHECK(given.interval == 5min);
-  CHECK(given.retain == 7);
+  CHECK(given.retention().newest == 7);
+  CHECK_FALSE(given.retention().thins);
+  CHECK(snapshot_agent_settings().retention().thins);
   CHECK(given.service == "s");
   CHECK(given.deregister_after == 8h);
   CHECK(given.lock_key == "k/lock");
