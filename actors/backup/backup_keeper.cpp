@@ -32,6 +32,13 @@ constexpr job_kind backup_access_job{
               "its directory or bucket. If that key is lost, set a new one on "
               "every server.",
     .grace = {}};
+constexpr job_kind backup_rejected_job{
+    .name = "backup-rejected",
+    .problem = "A backup setting cannot take effect",
+    .advice = "Correct it on this server. A change of the configuration or "
+              "the environment needs a restart.",
+    .level = health::severity::error,
+    .grace = {}};
 constexpr job_kind backup_settings_job{
     .name = "backup-settings",
     .problem = "The backup settings differ from the cluster's",
@@ -212,8 +219,14 @@ void finish_search(backup_keeper_ptr self, const backup_outcome& found) {
   if (state.must_search_again)
     return search_backups(self);
   apply_backup_plan(self, found.plan);
+  // A leader that saves nothing reports the same cause as a failed backup.
+  const auto& rejection = found.plan.rejection;
+  const bool is_cause = rejection == found.failure.text;
+  state.readers->jobs.set_problem(backup_rejected_job,
+                                  state.leads && is_cause ? "" : rejection);
   if (!state.leads)
-    state.readers->jobs.set_problem(backup_access_job, found.failure.text);
+    state.readers->jobs.set_problem(backup_access_job,
+                                    is_cause ? "" : found.failure.text);
   else if (state.target.path.empty())
     state.readers->jobs.forget(backup_job);
   else if (!state.is_scheduled && found.failure.code == errc::ok)
@@ -344,6 +357,7 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   auto writer = std::make_shared<backup_writer_parts>();
   writer->settings = wanted;
   writer->server_id = server_id;
+  writer->data_dir = config.data_dir;
   writer->has_random_node_id =
       config.node_id.empty() && config.disable_host_node_id;
   auto made = std::make_shared<backup_keeper_parts>();

@@ -61,6 +61,22 @@ model::backup_choices with_inherited_choices(model::backup_choices choices,
   return choices;
 }
 
+status check_own_location(const backup_settings& own,
+                          const model::backup_choices& choices,
+                          const model::backup_choices& recorded,
+                          const model::backup_choices& cluster,
+                          const unencrypted_check& check_unencrypted) {
+  // The cluster's bucket replaces an inherited one, which may be gone.
+  const bool is_candidate =
+      own.has_path ||
+      (is_s3_url(own.path) && !is_s3_url(cluster.path.value_or("")));
+  const auto path = shared_backup_path(own.path);
+  if (!is_candidate || choices.key || cluster.key || recorded.path == path ||
+      cluster.path == path)
+    return {};
+  return check_unencrypted(own.path);
+}
+
 std::string describe_backup_conflict(const model::backup_choices& own,
                                      const model::backup_choices& cluster) {
   std::vector<std::string> differences;
@@ -116,6 +132,18 @@ void select_backup_path(const backup_settings& own, const std::string& shared,
     plan.fallback = own.path;
 }
 
+// Backups continue in the cluster's previous location, if it has one.
+void reject_own_location(const error& cause,
+                         const model::backup_choices& cluster,
+                         backup_plan& plan) {
+  plan.rejection = cause.text;
+  plan.fallback.clear();
+  if (plan.keys && cluster.path)
+    plan.target.path = *cluster.path;
+  else if (plan.keys)
+    plan.keys = cause;
+}
+
 // Expiry cannot be undone, so in a conflict the setting that keeps more counts.
 backup_retention backups_to_retain(const backup_settings& own,
                                    const model::backup_choices& cluster,
@@ -144,18 +172,25 @@ bool is_backup_fallback(const std::string& own, const std::string& shared) {
 backup_plan plan_backups(const std::string& server_id,
                          const backup_settings& own,
                          const backup_context& context,
-                         const backup_key_reader& read_keys) {
+                         const backup_key_reader& read_keys,
+                         const unencrypted_check& check_unencrypted) {
   const auto stored = context.policy ? *context.policy : model::backup_policy();
   auto policy = stored;
   const auto& cluster = policy.cluster;
-  const auto choices =
+  const auto recorded = policy.servers[server_id];
+  auto choices =
       own_backup_choices(own, backup_key_file(own, cluster), read_keys);
+  auto as_leader = with_inherited_choices(choices, own);
+  const auto usable =
+      check_own_location(own, choices, recorded, cluster, check_unencrypted);
+  if (!usable)
+    as_leader.path = choices.path = recorded.path;
   record_backup_choices(policy, server_id, choices);
   if (context.leads) {
     std::set<std::string> servers{server_id};
     for (const auto& [id, address] : context.servers)
       servers.insert(id);
-    decide_backup_policy(policy, with_inherited_choices(choices, own), servers);
+    decide_backup_policy(policy, as_leader, servers);
   }
   backup_plan plan;
   plan.target = {own.path,
@@ -166,6 +201,10 @@ backup_plan plan_backups(const std::string& server_id,
   plan.keys = select_backup_keys(plan.target, read_keys);
   if (cluster.path)
     select_backup_path(own, *cluster.path, plan);
+  if (!usable)
+    reject_own_location(usable.failure(), cluster, plan);
+  if (auto keys = read_keys(plan.target.key_file); !keys)
+    plan.rejection = keys.failure().text;
   plan.target.retention = backups_to_retain(own, cluster, plan.target.path);
   if (!context.is_shared || !context.servers.contains(server_id))
     return plan;

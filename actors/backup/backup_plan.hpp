@@ -25,7 +25,8 @@ struct backup_plan {
   std::string fallback;
   /// The first is the target's key. After a failure, nothing may be saved.
   result<http::backup_keys> keys = http::backup_keys();
-  std::string conflict; // the settings that differ from the cluster's
+  std::string conflict;  // the settings that differ from the cluster's
+  std::string rejection; // why a setting of this server cannot take effect
   std::optional<model::backup_policy> update; // to propose
 };
 
@@ -36,9 +37,15 @@ bool is_backup_fallback(const std::string& own, const std::string& shared);
 using backup_key_reader =
     std::function<result<http::backup_keys>(const std::string& path)>;
 
+/// Whether a location may get unencrypted backups that nobody has asked for.
+using unencrypted_check = std::function<status(const std::string& path)>;
+
+/// The policy only records a location that has a key, an explicit choice of
+/// none, or has passed `check_unencrypted`. So every server may use its path.
 backup_plan plan_backups(const std::string& server_id,
                          const backup_settings& own,
                          const backup_context& context,
-                         const backup_key_reader& read_keys);
+                         const backup_key_reader& read_keys,
+                         const unencrypted_check& check_unencrypted);
 
 } // namespace praetor::actors

@@ -1,5 +1,6 @@
 #include "actors/backup/backup_writer.hpp"
 
+#include "actors/backup/backup_location.hpp"
 #include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/messages/job_board.hpp"
@@ -67,7 +68,11 @@ bool choose_backup_target(backup_writer_state& state,
                           backup_outcome& outcome) {
   auto& plan = outcome.plan;
   plan = plan_backups(state.server_id, state.settings, request.cluster,
-                      state.read_keys);
+                      state.read_keys, [&](const std::string& path) {
+                        return check_unencrypted_backups(path, state.data_dir);
+                      });
+  if (auto ok = check_bucket_settings(plan.target.path); !ok)
+    plan.rejection = ok.failure().text;
   if (plan.target.path.empty())
     return false;
   if (!plan.keys) {

@@ -52,6 +52,7 @@ using backup_writer_actor = caf::typed_actor<
 struct backup_writer_parts {
   backup_settings settings;
   std::string server_id;
+  std::string data_dir;
   bool has_random_node_id = false;
   std::function<std::unique_ptr<backup_store>(const std::string&)> open =
       open_backup_store;

@@ -38,9 +38,16 @@ result<agent_config> enroll_in_foreground(const http::cli::host_setup& setup,
     return data.failure();
   if (auto ok = check_setup_config(setup, *config, *data); !ok)
     return ok.failure();
-  if (auto ok = enroll_data_dir(setup, *config); !ok)
-    return ok.failure();
-  return reload_config(flags);
+  // This command also restarts a server, which backups must not prevent.
+  const bool is_restart = *data == host_data::enrolled;
+  auto ok = is_restart ? status() : check_backup_setup(setup, *config);
+  if (ok)
+    ok = enroll_data_dir(setup, *config);
+  auto enrolled = ok ? reload_config(flags) : ok.failure();
+  if (enrolled && !is_restart && enrolled->backups != config->backups)
+    if (ok = check_backup_setup(setup, *enrolled); !ok)
+      return named(inherited_backups_note, ok.failure());
+  return enrolled;
 }
 
 // A new program image has no join token in its arguments, where every local

@@ -1,5 +1,6 @@
 #include "actors/host/steps.hpp"
 
+#include "actors/backup/backup_location.hpp"
 #include "actors/base/log.hpp"
 #include "actors/base/log_queue.hpp"
 #include "actors/config/identity_files.hpp"
@@ -121,15 +122,33 @@ status check_setup_config(const http::cli::host_setup& setup,
   return check_runnable(config);
 }
 
+status check_backup_setup(const http::cli::host_setup& setup,
+                          const agent_config& config) {
+  if (!config.server)
+    return {};
+  const auto& backups = config.backups;
+  auto keys = http::read_backup_keys(backups.encryption_key_file);
+  if (!keys)
+    return named("snapshot.encryption_key_file", keys.failure());
+  if (auto ok = check_bucket_settings(backups.path); !ok)
+    return named("snapshot.path", ok.failure());
+  if (!backups.has_path || backups.has_key_file || !keys->empty())
+    return {};
+  // Neither a recovery from encrypted backups nor the replacement of a server
+  // during an outage of the bucket may fail here. The agent checks again before
+  // it uploads anything.
+  auto ok = check_unencrypted_backups(backups.path, config.data_dir);
+  if (ok || ok.failure().code == errc::denied ||
+      (setup.is_init && ok.failure().code == errc::io))
+    return ok;
+  return {};
+}
+
 status enroll_data_dir(const http::cli::host_setup& setup,
                        const agent_config& config) {
   agent_events events;
   if (auto ok = events.open(); !ok)
     return ok;
-  // This runs as the agent's user. The file may be installed later.
-  if (auto keys = http::read_backup_keys(config.backups.encryption_key_file);
-      config.server && !keys)
-    std::cerr << "Warning: backups will fail: " << keys.failure().text << '\n';
   auto data = inspect_host_data(setup, config);
   if (!data)
     return data.failure();

@@ -20,6 +20,16 @@ bool has_damaged_token(const http::cli::host_setup& setup);
 status check_setup_config(const http::cli::host_setup& setup,
                           const agent_config& config, host_data data);
 
+/// Rejects a server's backup settings that cannot take effect. It must run with
+/// the agent's user and environment, and may list a bucket.
+status check_backup_setup(const http::cli::host_setup& setup,
+                          const agent_config& config);
+
+/// For a failure of that check with the settings from the enrollment.
+inline constexpr const char* inherited_backups_note =
+    "this host is enrolled; repeat the command once it can use the cluster's "
+    "backup settings";
+
 /// Gives the data directory an identity, unless it has one. The agent must be
 /// stopped. Blocks the signals that stop an agent, and a join leaves threads.
 status enroll_data_dir(const http::cli::host_setup& setup,

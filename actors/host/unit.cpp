@@ -5,6 +5,8 @@
 #include "actors/move/units.hpp"
 #include "http/file.hpp"
 #include "http/json/format.hpp"
+#include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -14,6 +16,8 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <grp.h>
+#include <iomanip>
+#include <pwd.h>
 #include <sstream>
 #include <sys/file.h>
 #include <sys/prctl.h>
@@ -109,12 +113,37 @@ result<agent_unit> open_agent_unit() {
     return fail(errc::not_found,
                 account.failure().text + "; run: systemd-sysusers");
   unit->account = *std::move(account);
+  unit->properties = *std::move(properties);
   const int lock = ::open(unit->config_dir.c_str(), O_RDONLY | O_CLOEXEC);
   if (lock < 0)
     return unit_system_error("open " + unit->config_dir);
   if (::flock(lock, LOCK_EX | LOCK_NB) != 0)
     return fail(errc::conflict, "another command is setting up this host");
   return unit;
+}
+
+std::map<std::string, std::string> unit_environment(const agent_unit& unit) {
+  std::map<std::string, std::string> variables;
+  auto assign = [&](std::string_view line) {
+    const auto equals = line.find('=');
+    if (equals == std::string_view::npos || line[0] == '#' || line[0] == ';')
+      return;
+    auto value = trimmed(line.substr(equals + 1));
+    if (value.size() >= 2 && value.front() == value.back() &&
+        (value.front() == '"' || value.front() == '\''))
+      value = value.substr(1, value.size() - 2);
+    variables[std::string(trimmed(line.substr(0, equals)))] = value;
+  };
+  if (const auto* user = ::getpwuid(unit.account.user))
+    variables["HOME"] = user->pw_dir;
+  std::istringstream words(unit.properties["Environment"]);
+  for (std::string word; words >> std::quoted(word);)
+    assign(word);
+  for (const auto& file : split_on(unit.properties["EnvironmentFiles"], '\n'))
+    if (auto text = http::read_file(file.substr(0, file.rfind(" ("))))
+      for (const auto& line : split_on(*text, '\n'))
+        assign(trimmed(line));
+  return variables;
 }
 
 result<boost::json::object> read_unit_settings(const agent_unit& unit) {

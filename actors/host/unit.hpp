@@ -9,6 +9,7 @@
 #include <boost/json/object.hpp>
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ struct agent_unit {
   std::vector<std::string> flags; // of `praetor agent`
   std::string config_dir;
   host_move::unit_account account;
+  host_move::unit_properties properties;
 
   /// Sorts after other files, so that it overrides the package's defaults
   /// without modifying a file that the package upgrades.
@@ -30,6 +32,10 @@ struct agent_unit {
 result<agent_unit> parse_unit_command(const std::string& exec_start);
 /// Also locks the unit's configuration until this process exits.
 result<agent_unit> open_agent_unit();
+
+/// The variables of `Environment=` and `EnvironmentFile=`, and `HOME`. Only
+/// root can usually read those files.
+std::map<std::string, std::string> unit_environment(const agent_unit& unit);
 
 /// Empty settings correspond to no file.
 result<boost::json::object> read_unit_settings(const agent_unit& unit);

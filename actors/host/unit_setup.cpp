@@ -130,6 +130,33 @@ result<unit_plan> plan_unit(const http::cli::host_setup& setup,
   return plan;
 }
 
+// The shell's AWS settings and file permissions are not those of the agent.
+// Prints a failure after `context`, and returns the exit code.
+int check_unit_backups(const http::cli::host_setup& setup,
+                       const agent_unit& unit, const agent_config& config,
+                       const char* context = "backups") {
+  if (!config.server)
+    return 0;
+  const auto variables = unit_environment(unit);
+  auto code = run_as_unit_user(unit, [&] {
+    ::clearenv();
+    for (const auto& [name, value] : variables)
+      ::setenv(name.c_str(), value.c_str(), 1);
+    auto ok = check_backup_setup(setup, config);
+    return ok ? 0 : report_setup(setup, named(context, ok.failure()));
+  });
+  return code ? *code : report_setup(setup, code.failure());
+}
+
+// Backups must not prevent the restart or the repair of an enrolled server.
+int check_planned_backups(const http::cli::host_setup& setup,
+                          const unit_plan& plan) {
+  const bool is_unchanged = plan.data == host_data::enrolled &&
+                            http::member_of(plan.settings, "snapshot") ==
+                                http::member_of(plan.previous, "snapshot");
+  return is_unchanged ? 0 : check_unit_backups(setup, plan.unit, plan.config);
+}
+
 // The settings come first: with the package's, a reboot after the enrollment
 // would make a joining server bootstrap a cluster of its own.
 result<int> enroll_unit(const http::cli::host_setup& setup,
@@ -249,6 +276,17 @@ status prefer_inherited_bucket(const unit_plan& plan) {
   return write_unit_settings(plan.unit, settings);
 }
 
+int inherit_backup_settings(const http::cli::host_setup& setup,
+                            const unit_plan& plan) {
+  if (auto ok = prefer_inherited_bucket(plan); !ok)
+    return report_setup(setup, ok);
+  auto config = reload_config(plan.unit.flags);
+  return plan.data == host_data::enrolled || !config
+             ? 0
+             : check_unit_backups(setup, plan.unit, *config,
+                                  inherited_backups_note);
+}
+
 bool reaches_leader(const agent_unit& unit) {
   auto config = reload_config(unit.flags);
   return config && wait_until_joined(*config, 1s);
@@ -256,8 +294,6 @@ bool reaches_leader(const agent_unit& unit) {
 
 status start_enrolled_unit(const http::cli::host_setup& setup,
                            const unit_plan& plan) {
-  if (auto ok = prefer_inherited_bucket(plan); !ok)
-    return ok;
   auto config = reload_config(plan.unit.flags);
   if (!config)
     return config.failure();
@@ -289,8 +325,8 @@ int set_up_unit(const http::cli::host_setup& setup) {
   std::filesystem::current_path("/", ignored);
   const auto unit = open_agent_unit();
   auto plan = plan_unit(setup, unit);
-  if (!plan) {
-    report_setup(setup, plan.failure());
+  if ((plan ? check_planned_backups(setup, *plan)
+            : report_setup(setup, plan.failure())) != 0) {
     if (unit && !setup.is_init)
       stop_unused_server(*unit);
     return 1;
@@ -300,8 +336,10 @@ int set_up_unit(const http::cli::host_setup& setup) {
   const bool can_restore = plan->data == host_data::enrolled && !is_unchanged &&
                            control_agent_unit("is-active");
   const bool had_leader = can_restore && reaches_leader(plan->unit);
-  const int code = is_unchanged ? repeat_unit_setup(setup, *plan)
-                                : reconfigure_unit(setup, *plan);
+  int code = is_unchanged ? repeat_unit_setup(setup, *plan)
+                          : reconfigure_unit(setup, *plan);
+  if (code == 0)
+    code = inherit_backup_settings(setup, *plan);
   if (code != 0)
     return code;
   auto started = start_enrolled_unit(setup, *plan);

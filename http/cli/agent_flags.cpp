@@ -195,7 +195,9 @@ constexpr agent_flag agent_flag_table[] = {
      "Server RPC port. Defaults to 8300."},
     {"snapshot-encryption-key-file", value_type::string,
      "snapshot.encryption_key_file",
-     "File with a key from keygen that encrypts scheduled backups."},
+     "File with a key from keygen that encrypts scheduled backups. A new "
+     "bucket or network directory needs one, or an empty value for no "
+     "encryption."},
     {"snapshot-path", value_type::string, "snapshot.path",
      "Directory or s3://BUCKET/PREFIX for the scheduled backups of the "
      "cluster."},

@@ -38,9 +38,9 @@ std::string aws_profile_problem(form_fields settings, const std::string& name) {
   return "profile " + name + " lacks aws_access_key_id";
 }
 
-std::string named_aws_profile(const external_io& io) {
-  return first_nonempty(
-      {io.variable("AWS_PROFILE"), io.variable("AWS_DEFAULT_PROFILE")});
+std::string selected_aws_profile(const external_io& io) {
+  return first_nonempty({io.variable("AWS_PROFILE"),
+                         io.variable("AWS_DEFAULT_PROFILE"), "default"});
 }
 
 // The selected profile, as both files together define it.
@@ -162,7 +162,7 @@ form_fields parse_aws_profile(std::string_view text, std::string_view profile) {
 }
 
 std::vector<aws_profile> read_aws_profiles(const external_io& io) {
-  const auto name = first_nonempty({named_aws_profile(io), "default"});
+  const auto name = selected_aws_profile(io);
   auto read = [&](const char* variable,
                   const char* default_path) -> aws_profile {
     auto path = first_nonempty({io.variable(variable), default_path});
@@ -188,15 +188,15 @@ bool is_aws_option_set(const external_io& io, const std::string& variable) {
 }
 
 status check_aws_settings(const aws_use& use, const external_io& io) {
-  const auto name = named_aws_profile(io);
-  merged_aws_profile profile{io, first_nonempty({name, "default"})};
+  const auto name = selected_aws_profile(io);
+  merged_aws_profile profile{io, name};
   std::vector<std::string> problems;
   for (auto& file : read_aws_profiles(io)) {
     profile.settings.merge(file.settings);
     profile.has_key |= file.problem.empty();
     problems.push_back(file.path + ": " + file.problem);
   }
-  if (!name.empty() && profile.settings.empty() && !use.has_key)
+  if (name != "default" && profile.settings.empty() && !use.has_key)
     return bad_input("failed to find the AWS profile " + name + ": " +
                      join_with(problems, "; "));
   auto ok = use.has_endpoint ? status() : profile.check_endpoint(use.service);

@@ -17,7 +17,8 @@ constexpr span unit_join_timeout = std::chrono::minutes(2);
 /// The agent's flags that the help shows among the command's own.
 constexpr auto setup_flags_of_agent = std::to_array<std::string_view>(
     {"bind", "datacenter", "enable-grpc", "enable-https", "enable-metrics",
-     "node", "open-discovery", "snapshot-path"});
+     "node", "open-discovery", "snapshot-encryption-key-file",
+     "snapshot-path"});
 
 void declare_setup_flags(call& c, host_setup& setup) {
   c.flags.boolean("foreground", setup.is_foreground,

@@ -14,6 +14,7 @@ struct three_servers {
   std::map<std::string, host> hosts{{"a", {}}, {"b", {}}, {"c", {}}};
   std::string leader = "a";
   bool is_gate_open = true;
+  std::set<std::string> new_locations; // outside the servers
   storage::state state;
 
   void set_path(const std::string& id, const std::string& path) {
@@ -35,6 +36,10 @@ struct three_servers {
           if (!path.empty() && hosts[id].keys.empty())
             return fail(errc::not_found, "no file");
           return path.empty() ? http::backup_keys() : hosts[id].keys;
+        },
+        [&](const std::string& path) {
+          return new_locations.contains(path) ? fail(errc::denied, "is new")
+                                              : status();
         });
   }
   bool commit(const model::backup_policy& policy) {
@@ -123,6 +128,41 @@ TEST_CASE_FIXTURE(three_servers, "a directory does not displace a bucket") {
   CHECK(settle().target.path == "s3://one");
   CHECK(plan("b").conflict == "snapshot.path is s3://one instead of /local");
   CHECK(plan("c").fallback == "s3://one");
+}
+
+TEST_CASE_FIXTURE(three_servers,
+                  "a new bucket needs a key or a choice of none") {
+  new_locations = {"s3://one"};
+  set_path("a", "s3://one");
+  hosts["b"].settings.path = "s3://one"; // inherited when it joined
+  for (const auto* id : {"a", "b"}) {
+    leader = id;
+    CHECK_FALSE(settle().keys);
+    CHECK(plan(id).rejection == "is new");
+  }
+  leader = "c";
+  CHECK(settle().target.path == "/default");
+  hosts["a"].settings.encryption_key_file = "/mistyped";
+  CHECK(plan("a").rejection == "no file");
+  CHECK(settle().target.path == "/default");
+  set_keys("a", {});
+  leader = "a";
+  CHECK(settle().keys);
+  leader = "b";
+  CHECK(settle().keys);
+}
+
+TEST_CASE_FIXTURE(three_servers, "uploads to the cluster's bucket never stop") {
+  set_path("a", "s3://one");
+  settle();
+  new_locations = {"s3://one", "s3://two"}; // a script has emptied the first
+  CHECK(settle().keys);
+  set_path("a", "s3://two");
+  CHECK(settle().keys);
+  CHECK(plan("a").target.path == "s3://one");
+  CHECK(plan("a").rejection == "is new");
+  set_keys("a", {"key"});
+  CHECK(settle().target.path == "s3://two");
 }
 
 TEST_CASE("a bucket is no fallback for another bucket") {
