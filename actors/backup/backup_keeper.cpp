@@ -70,6 +70,18 @@ constexpr job_kind backup_unencrypted_job{
     .level = health::severity::note,
     .grace = {},
     .is_leader_only = true};
+constexpr job_kind backup_copy_job{
+    .name = "backup-copy",
+    .problem = "Failed to keep copies of the other servers' backups",
+    .advice = "Check the free space and the permissions of snapshot.path. If "
+              "a backup is damaged, delete it on the server that has it."};
+constexpr job_kind backup_uncopied_job{
+    .name = "backup-uncopied",
+    .problem = "Some backups are on only one server",
+    .advice = "They would be lost with it. Check that the other servers run "
+              "and can write to their snapshot.path.",
+    .grace = std::chrono::minutes(2), // for the copy of a large backup
+    .is_leader_only = true};
 // How soon a server notices new cluster keys or a new policy.
 constexpr span backup_poll = std::chrono::milliseconds(500);
 constexpr span backup_patience = std::chrono::minutes(15);
@@ -166,6 +178,7 @@ void apply_backup_plan(backup_keeper_ptr self, const backup_plan& plan) {
   if (previous.path != plan.target.path) {
     state.report = {};
     state.saved.reset();
+    state.next_copy = {};
   }
   state.is_scheduled &= previous.path == plan.target.path &&
                         previous.interval == plan.target.interval &&
@@ -255,7 +268,28 @@ void finish_backup(backup_keeper_ptr self, const backup_outcome& done) {
       record_backup_failure(state, done.failure.text);
     publish(state);
   }
+  state.next_copy = {};
   search_backups(self);
+}
+
+// Servers of 0.6.0 ignore an offer and make no copies, so nothing is gated but
+// the finding.
+void finish_copy(backup_keeper_ptr self, const copy_outcome& done) {
+  auto& state = self->state;
+  auto& shared = *state.readers;
+  state.is_busy = false;
+  state.exchange->send(done.offer, *shared.raft.current_leadership());
+  shared.jobs.set_problem(backup_copy_job, done.failure);
+  const bool is_problem = state.leads && done.uncopied > 0 &&
+                          state.context.servers.size() > 1 &&
+                          shared.gossip.allows(model::feature_id::release_0_7);
+  shared.jobs.set_problem(backup_uncopied_job,
+                          is_problem ? std::to_string(done.uncopied) + " in " +
+                                           state.target.path
+                                     : "");
+  if (done.has_more)
+    state.next_copy = {};
+  wait(self, {});
 }
 
 template <class Reply>
@@ -280,6 +314,25 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
       finish_backup);
 }
 
+void start_copy(backup_keeper_ptr self) {
+  auto& state = self->state;
+  state.is_busy = state.has_just_copied = true;
+  state.next_copy = state.time->now() + directory_search_period;
+  state.readers->jobs.expect_report(backup_copy_job, backup_patience);
+  copy_request step{
+      current_backup_request(state), state.target,
+      state.exchange->holders(*state.readers->raft.current_leadership())};
+  ask(self, request(self, state.writer, at::sync::value, std::move(step)),
+      finish_copy);
+}
+
+void receive_offer(backup_keeper_state& state, const std::string& sender,
+                   const backup_offer_ptr& offer) {
+  if (state.exchange->receive(sender, offer,
+                              *state.readers->raft.current_leadership()))
+    state.next_copy = {};
+}
+
 void search_backups(backup_keeper_ptr self) {
   auto& state = self->state;
   state.is_busy = true;
@@ -290,7 +343,9 @@ void search_backups(backup_keeper_ptr self) {
   backup_search search{current_backup_request(state),
                        std::max(state.wall() + skew_max.count(),
                                 state.saved ? state.saved->created_at : 0)};
-  state.context = search.current.cluster;
+  if (std::exchange(state.context, search.current.cluster) !=
+      search.current.cluster)
+    state.next_copy = {};
   // A network file system can hang.
   state.readers->jobs.expect_report(
       state.leads ? backup_files_job : backup_access_job, backup_patience);
@@ -306,9 +361,14 @@ void tick(backup_keeper_ptr self, std::uint64_t timer) {
   if (state.must_search_again || now >= state.next_search ||
       current_backup_context(state) != state.context)
     return search_backups(self);
-  if (!state.report.makes_backups || !is_backup_due(state))
+  const bool is_due = state.report.makes_backups && is_backup_due(state);
+  if (state.exchange && !state.context.servers.empty() &&
+      now >= state.next_copy && !(is_due && state.has_just_copied))
+    return start_copy(self);
+  if (!is_due)
     return wait(self, state.due > now ? state.due - now : backup_poll);
   state.is_busy = true;
+  state.has_just_copied = false;
   state.readers->jobs.expect_report(backup_job, backup_patience);
   ask(self, request(self, state.cluster, at::read::value, read_mode::quorum),
       archive);
@@ -344,13 +404,17 @@ backup_keeper(backup_keeper_ptr self,
   return {
       [=](at::lead, bool leads) { lead(self, leads); },
       [=](at::tick, std::uint64_t timer) { tick(self, timer); },
+      [=](at::announce, const std::string& sender,
+          const backup_offer_ptr& offer) {
+        receive_offer(self->state, sender, offer);
+      },
   };
 }
 
 void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
                          const agent_config& config, const server& core,
                          std::shared_ptr<backup_reports> reports,
-                         const std::string& server_id) {
+                         const std::string& server_id, io::carrier& carrier) {
   auto& wanted = config.backups;
   if (!config.server || (config.dev_mode && wanted.path.empty()))
     return;
@@ -364,12 +428,16 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   made->cluster = core.cluster;
   made->writer = system.spawn<caf::detached>(backup_writer, std::move(writer));
   made->readers = core.readers;
-  made->reports = std::move(reports);
+  made->reports = reports;
   made->time = &on;
   made->target = {
       wanted.path, wanted.interval, {}, "", wanted.encryption_key_file};
   made->awaits_trust = config.tls.enrollment.is_applied;
+  const backup_exchange exchange(system, carrier, server_id);
+  made->exchange = exchange;
   auto keeper = io::spawn_main(system, &on, backup_keeper, std::move(made));
+  exchange.serve(std::move(reports),
+                 caf::actor_cast<backup_offer_listener>(keeper));
   caf::anon_send(core.raft, at::subscribe::value,
                  caf::actor_cast<leadership_listener_actor>(keeper));
 }

@@ -16,7 +16,8 @@ using backup_keeper_actor = caf::typed_actor<
     /// This node became (true) or ceased to be (false) the leader.
     caf::reacts_to<at::lead, bool>,
     /// Checks what is due. Ignored unless the number is the latest timer's.
-    caf::reacts_to<at::tick, std::uint64_t>>;
+    caf::reacts_to<at::tick,
+                   std::uint64_t>>::extend_with<backup_offer_listener>;
 
 struct backup_keeper_parts {
   backup_keeper_parts() = default;
@@ -25,6 +26,7 @@ struct backup_keeper_parts {
   std::shared_ptr<shared_state> readers;
   std::shared_ptr<backup_reports> reports;
   clock* time = nullptr;
+  std::optional<backup_exchange> exchange; // without it, nothing is copied
   backup_target target; // at first from this server's own settings
   /// A backup from before the cluster has its CA would restore no host.
   bool awaits_trust = false;
@@ -42,6 +44,8 @@ struct backup_keeper_state : backup_keeper_parts {
   bool is_scheduled = false;      // `due` follows from the target's backups
   instant due{};                  // of the next backup
   instant next_search{};
+  instant next_copy{};
+  bool has_just_copied = false;      // a backup that is due goes next
   backup_context context;            // as of the latest search
   std::optional<backup_entry> saved; // from which the schedule continues
   backup_report report;
@@ -51,11 +55,10 @@ using backup_keeper_ptr =
     io::pinned_ptr<backup_keeper_actor, backup_keeper_state>;
 
 /// On the leader: has a backup made whenever its newest one in the folder is as
-/// old as the interval. So a restart changes nothing in the schedule, nor does
-/// another leader where all servers write into one folder; a leader with a
-/// folder of its own that has no backup makes one at once. New cluster keys
-/// also cause a backup. On every server: records its settings in the cluster's
-/// policy, and reports whether it can comply with that.
+/// old as the interval. So neither a restart nor another leader changes the
+/// schedule. New cluster keys also cause a backup. On every server: records its
+/// settings in the cluster's policy, reports whether it can comply with that,
+/// and copies the backups of the other servers.
 backup_keeper_actor::behavior_type
 backup_keeper(backup_keeper_ptr self,
               std::shared_ptr<backup_keeper_parts> parts);
@@ -64,7 +67,7 @@ backup_keeper(backup_keeper_ptr self,
 void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
                          const agent_config& config, const server& core,
                          std::shared_ptr<backup_reports> reports,
-                         const std::string& server_id);
+                         const std::string& server_id, io::carrier& carrier);
 
 backup_servers servers_in_raft(const shared_state& shared);
 

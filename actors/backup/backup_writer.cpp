@@ -1,5 +1,6 @@
 #include "actors/backup/backup_writer.hpp"
 
+#include "actors/backup/backup_copier.hpp"
 #include "actors/backup/backup_location.hpp"
 #include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"
@@ -35,14 +36,6 @@ constexpr job_kind backup_second_writer_job{
 // The first leader of a cluster has no predecessor. A marker can name its
 // servers all the same, if the configuration sets their node IDs.
 constexpr std::uint64_t founding_term = 2; // the bootstrap uses term 1
-
-backup_folder& open_folder(backup_writer_state& state,
-                           const std::string& path) {
-  auto& folder = state.folders[path];
-  if (!folder.store)
-    folder.store = state.open(path);
-  return folder;
-}
 
 // A bucket may lock the test's object, so it gets only one.
 status test_backup_access(backup_writer_state& state,
@@ -107,28 +100,6 @@ void report_other_writers(const backup_folder& in, const backup_target& target,
                              inventory.describe_others(in.writer, target.path));
 }
 
-result<backup_inventory> take_inventory(backup_writer_state& state,
-                                        const backup_target& target,
-                                        const backup_request& leader) {
-  auto& in = open_folder(state, target.path);
-  auto files = in.store->list();
-  if (!files)
-    return files.failure();
-  backup_inventory inventory(*files);
-  if (in.writer.empty() || in.writer_term != leader.in_term) {
-    in.writer =
-        inventory.writer_of(leader.cluster.servers, state.has_random_node_id);
-    if (in.writer.empty() || leader.in_term == founding_term)
-      in.writer = new_backup_writer(leader.cluster.servers, leader.now);
-    in.writer_term = leader.in_term;
-    in.writer_since = leader.now;
-  }
-  if (leader.state->restored == 0)
-    inventory.adopt(in.writer, backup_label_of(*leader.state));
-  report_other_writers(in, target, inventory, leader.now);
-  return inventory;
-}
-
 void review_backup_keys(const std::vector<backup_entry>& backups,
                         backup_outcome& outcome) {
   const auto& keys = *outcome.plan.keys;
@@ -180,27 +151,17 @@ constexpr std::uint64_t trial_restore_bytes_max = std::uint64_t{8} << 20;
 
 } // namespace
 
-status verify_backup(const http::range_source& written,
-                     const http::backup_keys& keys,
-                     const http::archive_facts& expected) {
-  bool is_restored = expected.size <= trial_restore_bytes_max;
-  storage::state_decoder decoder;
-  storage::record_scanner scanner(true, [](const storage::scanned_record&) {});
-  http::archive_reader reader([&](const http::state_chunk& chunk) {
-    return is_restored ? decoder.feed(chunk.bytes) : scanner.feed(chunk.bytes);
-  });
-  auto backup = http::backup_reader::open(written, keys);
-  auto read = backup ? feed_backup(*backup, reader) : backup.failure();
-  auto facts = read ? reader.finish() : read.failure();
+status verify_written_backup(const http::range_source& written,
+                             const http::backup_keys& keys,
+                             const http::archive_facts& expected) {
+  auto facts =
+      verify_backup(written, keys, expected.size <= trial_restore_bytes_max);
   if (!facts)
     return facts.failure();
   if (*facts != expected)
     return fail(errc::corrupt, "it contains snapshot " + facts->id +
                                    " instead of " + expected.id);
-  if (!is_restored)
-    return scanner.finish();
-  auto restored = std::move(decoder).finish();
-  return restored ? status() : restored.failure();
+  return {};
 }
 
 namespace {
@@ -217,7 +178,7 @@ result<std::uint64_t> store_backup(const backup_folder& in,
   if (!source)
     return source.failure();
   auto bytes = in.store->write(request.now, *source, [&](const auto& written) {
-    auto ok = verify_backup(written, *keys, encoder.facts());
+    auto ok = verify_written_backup(written, *keys, encoder.facts());
     return ok ? ok : named("failed to verify the backup", ok.failure());
   });
   if (bytes)
@@ -229,13 +190,6 @@ result<std::uint64_t> store_backup(const backup_folder& in,
   return bytes;
 }
 
-status remove_backup_files(const backup_folder& in,
-                           const std::vector<std::string>& names) {
-  return remove_backups(names,
-                        std::bind_front(&backup_store::remove, in.store.get()));
-}
-
-// The marker comes first, because a backup without one never expires.
 status save(backup_writer_state& state, const backup_request& request,
             backup_outcome& outcome) {
   const auto& target = outcome.plan.target;
@@ -243,23 +197,10 @@ status save(backup_writer_state& state, const backup_request& request,
   auto inventory = take_inventory(state, target, request);
   backup_entry saved{request.now, 0, backup_label_of(*request.state),
                      target.key.empty() ? no_backup_key : target.key};
-  std::vector<std::string> companions;
-  // A bucket that was never listed may still accept the backup.
-  if (!in.writer.empty())
-    companions.push_back(
-        marker_file_name(request.now, in.writer, request.cluster.servers));
-  if (!saved.label.cluster.empty())
-    companions.push_back(label_file_name(saved));
-  if (!target.key.empty())
-    companions.push_back(key_file_name(saved));
-  status marked;
-  for (const auto& name : companions)
-    if (marked)
-      marked = in.store->create_empty(name);
-  auto bytes =
-      marked ? store_backup(in, outcome.plan, request) : marked.failure();
+  auto bytes = add_backup(in, saved, request.cluster.servers, [&] {
+    return store_backup(in, outcome.plan, request);
+  });
   if (!bytes) {
-    static_cast<void>(remove_backup_files(in, companions));
     in.tested_at.reset();
     return inventory ? bytes.failure() : inventory.failure();
   }
@@ -277,6 +218,98 @@ status save(backup_writer_state& state, const backup_request& request,
 }
 
 } // namespace
+
+backup_folder& open_folder(backup_writer_state& state,
+                           const std::string& path) {
+  auto& folder = state.folders[path];
+  if (!folder.store)
+    folder.store = state.open(path);
+  return folder;
+}
+
+result<backup_inventory> take_inventory(backup_writer_state& state,
+                                        const backup_target& target,
+                                        const backup_request& request,
+                                        const std::string& leader_writer) {
+  const auto& cluster = request.cluster;
+  auto& in = open_folder(state, target.path);
+  auto files = in.store->list();
+  if (!files)
+    return files.failure();
+  backup_inventory inventory(*files);
+  if (in.writer.empty() || in.writer_term != request.in_term) {
+    in.writer = inventory.writer_of(cluster.servers, state.has_random_node_id);
+    if (in.writer.empty() || request.in_term == founding_term)
+      in.writer = cluster.leads
+                      ? new_backup_writer(cluster.servers, request.now)
+                      : leader_writer;
+    in.writer_term = request.in_term;
+    in.writer_since = request.now;
+  }
+  if (request.state->restored == 0)
+    inventory.adopt(in.writer, backup_label_of(*request.state));
+  if (cluster.leads)
+    report_other_writers(in, target, inventory, request.now);
+  return inventory;
+}
+
+// The marker comes first, because a backup without one never expires.
+result<std::uint64_t>
+add_backup(const backup_folder& in, const backup_entry& backup,
+           const backup_servers& servers,
+           const std::function<result<std::uint64_t>()>& write) {
+  std::vector<std::string> companions;
+  // A bucket that was never listed may still accept the backup. A marker would
+  // declare an older release's backup, whose key is unknown, as unencrypted.
+  if (!in.writer.empty() && !backup.key.empty())
+    companions.push_back(
+        marker_file_name(backup.created_at, in.writer, servers));
+  if (!backup.label.cluster.empty())
+    companions.push_back(label_file_name(backup));
+  if (!backup.key.empty() && backup.key != no_backup_key)
+    companions.push_back(key_file_name(backup));
+  std::vector<std::string> created;
+  status marked;
+  for (auto name = companions.begin(); marked && name != companions.end();
+       ++name)
+    // An interrupted copy leaves its hidden files.
+    if (auto ok = in.store->create_empty(*name);
+        ok || ok.failure().code != errc::conflict) {
+      created.push_back(*name);
+      marked = ok;
+    }
+  auto bytes = marked ? write() : marked.failure();
+  if (!bytes)
+    static_cast<void>(remove_backup_files(in, created));
+  return bytes;
+}
+
+status remove_backup_files(const backup_folder& in,
+                           const std::vector<std::string>& names) {
+  return remove_backups(names,
+                        std::bind_front(&backup_store::remove, in.store.get()));
+}
+
+result<http::archive_facts> verify_backup(const http::range_source& written,
+                                          const http::backup_keys& keys,
+                                          bool is_restored) {
+  storage::state_decoder decoder;
+  storage::record_scanner scanner(true, [](const storage::scanned_record&) {});
+  http::archive_reader reader([&](const http::state_chunk& chunk) {
+    return is_restored ? decoder.feed(chunk.bytes) : scanner.feed(chunk.bytes);
+  });
+  auto backup = http::backup_reader::open(written, keys);
+  auto read = backup ? feed_backup(*backup, reader) : backup.failure();
+  auto facts = read ? reader.finish() : read.failure();
+  if (!facts)
+    return facts;
+  if (!is_restored) {
+    auto ok = scanner.finish();
+    return ok ? facts : ok.failure();
+  }
+  auto restored = std::move(decoder).finish();
+  return restored ? facts : restored.failure();
+}
 
 backup_label backup_label_of(const storage::state& contents) {
   const auto* trust = storage::trust_of(contents);
@@ -304,6 +337,9 @@ backup_writer(backup_writer_ptr self,
           if (auto ok = save(self->state, request, outcome); !ok)
             outcome.failure = ok.failure();
         return outcome;
+      },
+      [=](at::sync, const copy_request& request) {
+        return copy_backups(self->state, request);
       },
   };
 }

@@ -112,7 +112,7 @@ result<wall_ns> restore_undo::save(const storage::state& contents) const {
                     : http::backup_key_fingerprint(keys->front()),
       restore_bytes_ + undo_spare_bytes, *source,
       [&](const storage::file& written) {
-        return verify_backup(std::bind_front(&storage::file::read_at, &written),
+        return verify_written_backup(std::bind_front(&storage::file::read_at, &written),
                              *keys, encoder.facts());
       });
 }

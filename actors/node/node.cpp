@@ -366,7 +366,8 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.watches.start(parts.system, *parts.loops.front(),
                       parts.serving.per_loop.front()->services);
   spawn_backup_keeper(parts.system, *parts.loops.front(), parts.config,
-                      parts.core, parts.serving.backups, parts.id);
+                      parts.core, parts.serving.backups, parts.id,
+                      *parts.carrier);
   parts.spawn_signer();
   parts.spawn_enrollment();
   parts.carrier->start();

@@ -35,9 +35,13 @@ def other_server(binary, home):
     values = [os.urandom(500_000) for _ in range(5)]  # two parts
     for number, value in enumerate(values):
         first.admin("PUT", f"/v1/kv/{number}", value).ok()
-    first.as_owner("operator", "raft", "transfer-leader").ok()
-    backup = until("a backup of s2", lambda: [
-        found for found in first.backups() if found["Servers"] == ["s2"]])[0]
+    first.as_owner("cluster", "rotate-gossip-key").ok()
+    name = until("a large backup on both servers", lambda: [
+        found for found in first.backups()
+        if found["Size"] > 10**6 and len(found["Servers"]) == 2])[0]["Name"]
+    (home / name).unlink()
+    backup, = [found for found in first.backups() if found["Name"] == name]
+    equal(backup["Servers"], ["s2"])
     contains(run(binary, "snapshot", "inspect", backup["Location"]).err,
              "the backup is encrypted")
     key.write_text(run(binary, "keygen").out + key.read_text("utf-8-sig"))
