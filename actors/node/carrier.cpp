@@ -1,5 +1,6 @@
 #include "actors/node/carrier.hpp"
 
+#include "actors/backup/backup_exchange.hpp"
 #include "actors/base/host_limits.hpp"
 #include "actors/base/random.hpp"
 #include "actors/certificates/signer.hpp"
@@ -134,7 +135,8 @@ make_carrier(caf::actor_system& system, io::loop& on,
                         acl_copier_name,
                         quota_source_name,
                         link_tester_name,
-                        generation_source_name};
+                        generation_source_name,
+                        backup_source_name};
   chosen.for_proven_servers = {gossip_tunnel_name, gateway_locator_name};
   chosen.for_strangers = {auto_config_server_name, enrollment_server_name};
   // With auto_config alone, the signer only renews certificates.
