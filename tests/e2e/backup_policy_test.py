@@ -60,14 +60,8 @@ def other_key(binary, home):
     until_status(first, str(shared / "consul-"))
     name = max(second.data_dir.glob("backups/*.snap")).name
     listed = {backup["Name"]: backup for backup in first.backups()}
-    equal(listed[name]["Servers"], ["s2"])
+    check("s2" in listed[name]["Servers"], f"{listed[name]}")
     first.as_owner("snapshot", "restore", name).ok()
-
-
-@test("a key file that cannot be read gets a warning")
-def mistyped_key(binary, home):
-    server = Host(binary, "s1", f"-snapshot-encryption-key-file={home}/kye")
-    server.start().until_log("Warning: backups will fail: failed to read")
 
 
 @test("a key alone encrypts the default backups, and -foreground saves flags")

@@ -6,6 +6,8 @@
 #include <boost/json/parse.hpp>
 #include <doctest/doctest.h>
 
+#include <fstream>
+
 namespace praetor::actors {
 
 TEST_CASE("the unit's settings go into its last configuration directory") {
@@ -19,6 +21,20 @@ TEST_CASE("the unit's settings go into its last configuration directory") {
   CHECK(unit->config_dir == home.path());
   CHECK(!parse_unit_command("{ argv[]=praetor agent $FLAGS ; }"));
   CHECK(!parse_unit_command(""));
+}
+
+TEST_CASE("the unit's environment files override its variables") {
+  const tests::scratch home;
+  const auto file = home.path() + "/aws";
+  std::ofstream(file) << "# A=comment\n\nB = 'from file'\r\nHOME=/h\n";
+  agent_unit unit;
+  unit.properties = host_move::unit_properties(
+      "Environment=\"A=x y\" B=1\nEnvironmentFiles=/none (ignore_errors=yes)\n"
+      "EnvironmentFiles=" +
+      file + " (ignore_errors=no)");
+  const std::map<std::string, std::string> expected{
+      {"A", "x y"}, {"B", "from file"}, {"HOME", "/h"}};
+  CHECK((unit_environment(unit) == expected));
 }
 
 TEST_CASE("repeated flags replace the unit's lists and keep its other keys") {
