@@ -39,8 +39,9 @@ server:
     # A Secret with environment variables, such as AWS_ACCESS_KEY_ID and
     # AWS_SECRET_ACCESS_KEY. Restart the pods after you change it.
     credentialsSecret: ""
-    # A Secret whose entry "key" encrypts the backups. To stop encrypting, also
-    # set snapshot.encryption_key_file to "" in server.config.
+    # A Secret whose entry "key" encrypts the backups. A new bucket needs one.
+    # For no encryption, set snapshot.encryption_key_file to "" in
+    # server.config.
     encryptionKeySecret: ""
   # For a cloud role instead of static credentials.
   serviceAccountAnnotations: {}
