@@ -116,7 +116,11 @@ private:
         folder_.held.insert(backup.created_at);
   }
 
+  // The wait begins with the step after a failure, which may have been slow.
   void forget_old_attempts() {
+    for (auto& [backup, attempt] : folder_.failed_copies)
+      if (attempt.at == 0)
+        attempt.at = request_.current.now;
     std::erase_if(folder_.failed_copies, [this](const auto& attempt) {
       return std::abs(request_.current.now - attempt.second.at) >=
              copy_retry.count();
@@ -165,14 +169,11 @@ private:
     outcome_.has_more = code == errc::unavailable || code == errc::corrupt;
     if (outcome_.has_more)
       folder_.failed_copies[{backup.created_at, holder.offer->secret}] = {
-          request_.current.now,
-          code == errc::corrupt ? outcome_.failure : std::string()};
+          .problem = code == errc::corrupt ? outcome_.failure : std::string()};
   }
 
   status copy(const backup_holder& holder, const backup_entry& backup) {
-    if (auto ok =
-            check_space_for_copy(target_.path, state_.data_dir, backup.bytes);
-        !ok)
+    if (auto ok = check_space_for_copy(target_.path, backup.bytes); !ok)
       return ok;
     std::uint64_t offset = 0;
     const chunk_source next_part = [&]() -> result<std::string> {

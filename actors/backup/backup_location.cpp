@@ -30,15 +30,21 @@ constexpr auto network_file_systems = std::to_array<std::uint32_t>({
     0x7461636F, // OCFS2
 });
 
-// `cluster init` runs before the data directory exists.
+// `cluster init` runs before the directories exist.
+std::string nearest_existing(const std::string& path) {
+  std::error_code ignored;
+  auto found = std::filesystem::absolute(path, ignored);
+  while (!std::filesystem::exists(found, ignored) && found.has_relative_path())
+    found = found.parent_path();
+  return found;
+}
+
 bool shares_file_system(const std::string& path, const std::string& data_dir) {
   struct stat own {};
   struct stat data {};
-  std::error_code ignored;
-  auto parent = std::filesystem::absolute(data_dir, ignored);
-  while (::stat(parent.c_str(), &data) != 0 && parent.has_relative_path())
-    parent = parent.parent_path();
-  return ::stat(path.c_str(), &own) == 0 && own.st_dev == data.st_dev;
+  return ::stat(nearest_existing(path).c_str(), &own) == 0 &&
+         ::stat(nearest_existing(data_dir).c_str(), &data) == 0 &&
+         own.st_dev == data.st_dev;
 }
 
 } // namespace
@@ -47,7 +53,7 @@ bool is_outside_servers(const std::string& path, const std::string& data_dir) {
   if (http::cloud::is_s3_url(path))
     return true;
   struct statfs info {};
-  return ::statfs(path.c_str(), &info) == 0 &&
+  return ::statfs(nearest_existing(path).c_str(), &info) == 0 &&
          std::ranges::count(network_file_systems,
                             static_cast<std::uint32_t>(info.f_type)) > 0 &&
          !shares_file_system(path, data_dir);
@@ -84,14 +90,12 @@ status check_bucket_settings(const std::string& path) {
                   : location.failure();
 }
 
-status check_space_for_copy(const std::string& path,
-                            const std::string& data_dir, std::uint64_t bytes) {
+status check_space_for_copy(const std::string& path, std::uint64_t bytes) {
   const auto space = storage::posix_disk().space(path);
   if (!space || space->total == 0)
     return {}; // a write reports the cause
   if (space->free < bytes ||
-      (shares_file_system(path, data_dir) &&
-       storage::is_nearly_full({space->free - bytes, space->total}, false)))
+      storage::is_nearly_full({space->free - bytes, space->total}, false))
     return fail(errc::disk_full, "the disk of " + path + " is too full");
   return {};
 }

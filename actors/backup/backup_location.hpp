@@ -24,8 +24,7 @@ status check_unencrypted_backups(const std::string& path,
 /// Fails for a bucket whose AWS settings cannot be honoured.
 status check_bucket_settings(const std::string& path);
 
-/// Fails if the copy does not fit, or would leave Raft short of disk space.
-status check_space_for_copy(const std::string& path,
-                            const std::string& data_dir, std::uint64_t bytes);
+/// Fails if the copy does not fit, or would leave the disk nearly full.
+status check_space_for_copy(const std::string& path, std::uint64_t bytes);
 
 } // namespace praetor::actors

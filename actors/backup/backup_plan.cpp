@@ -65,16 +65,15 @@ status check_own_location(const backup_settings& own,
                           const model::backup_choices& choices,
                           const model::backup_choices& recorded,
                           const model::backup_choices& cluster,
-                          const unencrypted_check& check_unencrypted) {
+                          const location_check& check_location) {
   // The cluster's bucket replaces an inherited one, which may be gone.
   const bool is_candidate =
       own.has_path ||
       (is_s3_url(own.path) && !is_s3_url(cluster.path.value_or("")));
   const auto path = shared_backup_path(own.path);
-  if (!is_candidate || choices.key || cluster.key || recorded.path == path ||
-      cluster.path == path)
+  if (!is_candidate || recorded.path == path || cluster.path == path)
     return {};
-  return check_unencrypted(own.path);
+  return check_location(own.path, choices.key || cluster.key);
 }
 
 std::string describe_backup_conflict(const model::backup_choices& own,
@@ -173,7 +172,7 @@ backup_plan plan_backups(const std::string& server_id,
                          const backup_settings& own,
                          const backup_context& context,
                          const backup_key_reader& read_keys,
-                         const unencrypted_check& check_unencrypted) {
+                         const location_check& check_location) {
   const auto stored = context.policy ? *context.policy : model::backup_policy();
   auto policy = stored;
   const auto& cluster = policy.cluster;
@@ -182,7 +181,7 @@ backup_plan plan_backups(const std::string& server_id,
       own_backup_choices(own, backup_key_file(own, cluster), read_keys);
   auto as_leader = with_inherited_choices(choices, own);
   const auto usable =
-      check_own_location(own, choices, recorded, cluster, check_unencrypted);
+      check_own_location(own, choices, recorded, cluster, check_location);
   if (!usable)
     as_leader.path = choices.path = recorded.path;
   record_backup_choices(policy, server_id, choices);

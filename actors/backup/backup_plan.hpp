@@ -37,15 +37,17 @@ bool is_backup_fallback(const std::string& own, const std::string& shared);
 using backup_key_reader =
     std::function<result<http::backup_keys>(const std::string& path)>;
 
-/// Whether a location may get unencrypted backups that nobody has asked for.
-using unencrypted_check = std::function<status(const std::string& path)>;
+/// Whether a location that the cluster does not use yet may get backups.
+/// `has_key_choice` is true with a key, or with an explicit choice of none.
+using location_check =
+    std::function<status(const std::string& path, bool has_key_choice)>;
 
-/// The policy only records a location that has a key, an explicit choice of
-/// none, or has passed `check_unencrypted`. So every server may use its path.
+/// The policy only records a location that has passed `check_location`, so
+/// every server may use its path.
 backup_plan plan_backups(const std::string& server_id,
                          const backup_settings& own,
                          const backup_context& context,
                          const backup_key_reader& read_keys,
-                         const unencrypted_check& check_unencrypted);
+                         const location_check& check_location);
 
 } // namespace praetor::actors

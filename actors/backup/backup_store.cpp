@@ -47,7 +47,10 @@ private:
 class bucket_store final : public backup_store {
 public:
   explicit bucket_store(http::cloud::s3_location location)
-      : bucket_(std::move(location)) {}
+      : bucket_(std::move(location)) {
+    // They keep a new bucket out of the plan, but must not stop one in use.
+    bucket_.skip_unsupported_settings();
+  }
 
   result<std::vector<stored_file>> list() override { return bucket_.list(); }
 

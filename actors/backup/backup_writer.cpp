@@ -60,10 +60,14 @@ bool choose_backup_target(backup_writer_state& state,
                           const backup_request& request,
                           backup_outcome& outcome) {
   auto& plan = outcome.plan;
-  plan = plan_backups(state.server_id, state.settings, request.cluster,
-                      state.read_keys, [&](const std::string& path) {
-                        return check_unencrypted_backups(path, state.data_dir);
-                      });
+  plan = plan_backups(
+      state.server_id, state.settings, request.cluster, state.read_keys,
+      [&](const std::string& path, bool has_key_choice) {
+        auto ok = check_bucket_settings(path);
+        return !ok || has_key_choice
+                   ? ok
+                   : check_unencrypted_backups(path, state.data_dir);
+      });
   if (auto ok = check_bucket_settings(plan.target.path); !ok)
     plan.rejection = ok.failure().text;
   if (plan.target.path.empty())

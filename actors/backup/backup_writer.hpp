@@ -16,8 +16,8 @@ backup_label backup_label_of(const storage::state& contents);
 
 /// Reads a backup again, and checks that it is the expected archive.
 status verify_written_backup(const http::range_source& written,
-                     const http::backup_keys& keys,
-                     const http::archive_facts& expected);
+                             const http::backup_keys& keys,
+                             const http::archive_facts& expected);
 
 /// A state that is to become a backup. Local.
 struct backup_request {

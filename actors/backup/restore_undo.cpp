@@ -89,12 +89,20 @@ http::header restore_undo::header() const {
   return {"X-Praetor-Undo", std::move(value)};
 }
 
+std::string restore_undo::advice() const {
+  return saved_at_ ? "; to return to the state before this attempt, run: "
+                     "praetor snapshot restore " +
+                         backup_name(*saved_at_)
+                   : "";
+}
+
 // The file gets the key of the scheduled backups, or is not written.
 result<wall_ns> restore_undo::save(const storage::state& contents) const {
   const auto& shared = *parts_.cluster_state;
   const auto plan =
       plan_backups(parts_.server_id, parts_.backups,
-                   {.policy = contents.backup_policy}, http::read_backup_keys);
+                   {.policy = contents.backup_policy}, http::read_backup_keys,
+                   [](const std::string&, bool) { return status(); });
   const auto& keys = plan.keys;
   if (!keys)
     return keys.failure();
@@ -112,8 +120,9 @@ result<wall_ns> restore_undo::save(const storage::state& contents) const {
                     : http::backup_key_fingerprint(keys->front()),
       restore_bytes_ + undo_spare_bytes, *source,
       [&](const storage::file& written) {
-        return verify_written_backup(std::bind_front(&storage::file::read_at, &written),
-                             *keys, encoder.facts());
+        return verify_written_backup(
+            std::bind_front(&storage::file::read_at, &written), *keys,
+            encoder.facts());
       });
 }
 

@@ -25,6 +25,8 @@ public:
 
   /// Tells the client where the file is, or why there is none.
   http::header header() const;
+  /// Names the file at the end of an error message. Empty if there is none.
+  std::string advice() const;
 
 private:
   result<wall_ns> save(const storage::state& contents) const;

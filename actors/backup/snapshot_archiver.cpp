@@ -89,7 +89,8 @@ void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
   else
     job->undo->discard();
   submit_restore(self, model::restore_abort{job->id}, {}, [](auto&) {});
-  job->promise.deliver(http::error_reply(500, why));
+  job->promise.deliver(
+      http::error_reply(500, may_be_applied ? why + job->undo->advice() : why));
 }
 
 std::string interruption(const std::string& cause, bool is_last_part) {
@@ -178,9 +179,16 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
         http::error_reply(code, "failed to restore the snapshot: " + cause +
                                     "; nothing was changed"));
   };
-  if (auto ok = job->spool->write_part(); !ok)
-    return reject(500, "server " + self->state.parts.server_id + ": " +
-                           ok.failure().text);
+  if (auto ok = job->spool->write_part(); !ok) {
+    auto cause =
+        "server " + self->state.parts.server_id + ": " + ok.failure().text;
+    // They are not deleted here, because the restore might fail all the same.
+    auto& earlier = *self->state.parts.undo_files;
+    if (auto files = earlier.list();
+        ok.failure().code == errc::disk_full && files && !files->empty())
+      cause += "; you may delete the files in " + earlier.path();
+    return reject(500, cause);
+  }
   if (job->spool->compressed_bytes() > storage::restore_bytes_max &&
       !is_feature_enabled(self, gossip::feature_id::large_restores))
     return reject(

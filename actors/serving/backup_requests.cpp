@@ -52,14 +52,19 @@ std::unique_ptr<backup_store> open_fallback(const backup_access& access) {
 
 result<std::string> list_own_backups(backup_access& access) {
   auto files = access.store ? access.store->list() : std::vector<stored_file>();
-  if (!files)
-    return fail(errc::io, files.failure().text);
-  http::cloud::backup_listing listing{{access.settings.path, *files}};
+  http::cloud::backup_listing listing{{access.settings.path, {}}};
+  if (files)
+    listing.current.files = *files;
+  else
+    listing.failure = files.failure().text;
   if (auto fallback = open_fallback(access))
     if (auto earlier = fallback->list())
       listing.fallback = {access.own_path, *earlier};
   if (auto replaced = access.undo_files->list())
     listing.before_restore = {access.undo_files->path(), *replaced};
+  // An outage of the location must not hide the way back from a restore.
+  if (!files && listing.before_restore.files.empty())
+    return fail(errc::io, listing.failure);
   return http::cloud::encode_backup_listing(listing);
 }
 

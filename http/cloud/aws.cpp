@@ -1,7 +1,6 @@
 // Finds EC2 instances and ECS tasks by tag.
 
 #include "http/cloud/aws_account.hpp"
-#include "http/cloud/aws_profile.hpp"
 #include "http/cloud/documents.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
@@ -158,10 +157,7 @@ std::vector<std::string> aws_warnings(const join_arguments& args) {
 
 result<address_list> discover_aws(const join_arguments& args,
                                   const external_io& io) {
-  const aws_use use{args["service"] == "ecs" ? "ecs" : "ec2",
-                    args.has("endpoint"), args.has("access_key_id")};
-  auto usable = check_aws_settings(use, io);
-  auto account = usable ? find_aws_account(args, io) : usable.failure();
+  auto account = find_aws_account(args, io);
   if (!account)
     return account.failure();
   aws_search search{args, io, *std::move(account)};

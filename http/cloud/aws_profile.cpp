@@ -35,6 +35,9 @@ std::string aws_profile_problem(form_fields settings, const std::string& name) {
     return settings["aws_secret_access_key"].empty()
                ? "profile " + name + " lacks aws_secret_access_key"
                : "";
+  for (const auto* key : {"role_arn", "credential_process", "sso_role_name"})
+    if (settings.contains(key))
+      return std::string(key) + " is not supported";
   return "profile " + name + " lacks aws_access_key_id";
 }
 
@@ -187,7 +190,7 @@ bool is_aws_option_set(const external_io& io, const std::string& variable) {
   return equals_ignoring_case(io.variable(variable), "true");
 }
 
-status check_aws_settings(const aws_use& use, const external_io& io) {
+status check_aws_settings(bool has_endpoint, const external_io& io) {
   const auto name = selected_aws_profile(io);
   merged_aws_profile profile{io, name};
   std::vector<std::string> problems;
@@ -196,13 +199,13 @@ status check_aws_settings(const aws_use& use, const external_io& io) {
     profile.has_key |= file.problem.empty();
     problems.push_back(file.path + ": " + file.problem);
   }
-  if (name != "default" && profile.settings.empty() && !use.has_key)
+  if (name != "default" && profile.settings.empty())
     return bad_input("failed to find the AWS profile " + name + ": " +
                      join_with(problems, "; "));
-  auto ok = use.has_endpoint ? status() : profile.check_endpoint(use.service);
-  if (ok && use.service == "s3")
+  auto ok = has_endpoint ? status() : profile.check_endpoint("s3");
+  if (ok)
     ok = profile.require_variable("ca_bundle", "AWS_CA_BUNDLE");
-  if (!ok || use.has_key || !io.variable("AWS_ACCESS_KEY_ID").empty())
+  if (!ok || !io.variable("AWS_ACCESS_KEY_ID").empty())
     return ok;
   return io.variable("AWS_WEB_IDENTITY_TOKEN_FILE").empty()
              ? profile.check_identity()

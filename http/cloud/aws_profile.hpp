@@ -22,15 +22,9 @@ std::vector<aws_profile> read_aws_profiles(const external_io& io);
 /// Whether a variable such as AWS_USE_FIPS_ENDPOINT is true.
 bool is_aws_option_set(const external_io& io, const std::string& variable);
 
-struct aws_use {
-  std::string service; // such as "s3"
-  /// Whether praetor's own settings name these, which overrides AWS's.
-  bool has_endpoint = false;
-  bool has_key = false;
-};
-
-/// Fails if the environment or the profile selects an identity or a host that
-/// praetor cannot use, so that it never uses another instead. Sends no request.
-status check_aws_settings(const aws_use& use, const external_io& io);
+/// Fails if the environment or the profile selects an identity or a host for S3
+/// that praetor cannot use. `has_endpoint` tells whether the bucket's URL names
+/// one, which overrides AWS's settings. Sends no request.
+status check_aws_settings(bool has_endpoint, const external_io& io);
 
 } // namespace praetor::http::cloud

@@ -67,6 +67,8 @@ std::string encode_backup_listing(const backup_listing& listing) {
     encoded["Fallback"] = encode_backup_location(listing.fallback);
   if (!listing.before_restore.files.empty())
     encoded["BeforeRestore"] = encode_backup_location(listing.before_restore);
+  if (!listing.failure.empty())
+    encoded["Error"] = listing.failure;
   return serialize(encoded);
 }
 
@@ -77,7 +79,8 @@ result<backup_listing> decode_backup_listing(std::string_view json) {
   return backup_listing{
       decode_backup_location(*document),
       decode_backup_location(member_of(*document, "Fallback")),
-      decode_backup_location(member_of(*document, "BeforeRestore"))};
+      decode_backup_location(member_of(*document, "BeforeRestore")),
+      text_of(*document, "Error")};
 }
 
 std::string render_backup_list(const std::vector<server_backups>& servers,
@@ -87,9 +90,10 @@ std::string render_backup_list(const std::vector<server_backups>& servers,
   std::map<std::string, std::string> paths; // by file name, like `holders`
   std::map<std::string, boost::json::array> holders;
   for (const auto& source : servers) {
-    if (!source.listing) {
-      errors.push_back({{"Server", source.server},
-                        {"Error", source.listing.failure().text}});
+    const auto& failure = source.listing ? source.listing->failure
+                                         : source.listing.failure().text;
+    if (!source.listing || !failure.empty()) {
+      errors.push_back({{"Server", source.server}, {"Error", failure}});
       continue;
     }
     for (const auto* location :

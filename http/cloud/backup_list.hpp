@@ -16,6 +16,7 @@ struct backup_listing {
   backup_location current;
   backup_location fallback = {};       // its own, if the cluster has another
   backup_location before_restore = {}; // the states that restores replaced
+  std::string failure = {};            // why `current` could not be listed
 };
 
 /// Omits the files that are neither backups nor their labels.

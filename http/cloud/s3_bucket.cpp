@@ -78,7 +78,7 @@ s3_bucket::s3_bucket(s3_location location, external_io io,
 }
 
 status s3_bucket::check_settings() const {
-  return check_aws_settings({"s3", has_endpoint_in_url_}, io_);
+  return check_aws_settings(has_endpoint_in_url_, io_);
 }
 
 result<std::string> s3_bucket::url_of(const operation& call) const {
@@ -113,7 +113,7 @@ result<std::string> s3_bucket::url_of(const operation& call) const {
 result<external_request> s3_bucket::prepare(const operation& call) {
   const auto now = io_.unix_seconds();
   if (!account_ || std::abs(now - account_time_) > s3_credential_seconds) {
-    if (auto ok = check_settings(); !ok)
+    if (auto ok = checks_settings_ ? check_settings() : status(); !ok)
       return ok.failure();
     if (location_.region.empty() || is_region_guessed_) {
       auto region = default_aws_region(io_, !location_.endpoint.empty());

@@ -23,6 +23,8 @@ public:
 
   /// Fails if AWS's settings cannot be honoured. Sends no request.
   status check_settings() const;
+  /// Lets requests proceed without such settings, which otherwise fail them.
+  void skip_unsupported_settings() { checks_settings_ = false; }
   result<std::vector<stored_file>> list();
   /// Returns fewer than `size` bytes only at the end of the object.
   result<std::string> read(const std::string& name, std::uint64_t offset,
@@ -67,6 +69,7 @@ private:
   external_io io_;
   std::function<void(span)> pause_;
   bool has_endpoint_in_url_;
+  bool checks_settings_ = true;
   std::optional<aws_account> account_;
   std::int64_t account_time_ = 0;
   bool is_region_guessed_ = false;

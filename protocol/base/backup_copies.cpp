@@ -31,7 +31,10 @@ backup_times backups_to_copy(const backup_times& own,
 backup_times expired_copies(const backup_times& own, const backup_times& leader,
                             wall_ns time_max,
                             const backup_retention& retention) {
-  auto expired = expired_together(own, leader, time_max, retention);
+  // A backup replaces older ones only once it has arrived.
+  auto arrived = leader;
+  std::erase_if(arrived, [&](wall_ns time) { return !own.contains(time); });
+  auto expired = expired_together(own, arrived, time_max, retention);
   std::erase_if(expired, [&](wall_ns time) { return leader.contains(time); });
   return expired;
 }

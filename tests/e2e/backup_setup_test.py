@@ -142,5 +142,18 @@ def profile(binary, home):
         equal(objects, {})
 
 
+@test("an AWS profile that cannot be honoured stops no uploads that work")
+def profile_in_use(binary):
+    with bucket() as (flag, objects):
+        flags = (flag, "-snapshot-encryption-key-file=")
+        server = Host(binary, "s1", *flags, snapshot={"interval": "1s"})
+        with_keys(server).start().until_log("wrote and verified a backup")
+        server.stop()
+        earlier = backups_in(objects)
+        with_keys(server, AWS_PROFILE="gone").start()
+        until_error(server.as_owner, "failed to find the AWS profile gone")
+        until("a later backup", lambda: backups_in(objects) - earlier)
+
+
 if __name__ == "__main__":
     main()

@@ -37,9 +37,10 @@ struct three_servers {
             return fail(errc::not_found, "no file");
           return path.empty() ? http::backup_keys() : hosts[id].keys;
         },
-        [&](const std::string& path) {
-          return new_locations.contains(path) ? fail(errc::denied, "is new")
-                                              : status();
+        [&](const std::string& path, bool has_key_choice) {
+          return new_locations.contains(path) && !has_key_choice
+                     ? fail(errc::denied, "is new")
+                     : status();
         });
   }
   bool commit(const model::backup_policy& policy) {

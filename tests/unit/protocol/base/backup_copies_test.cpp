@@ -12,7 +12,10 @@ TEST_CASE("a server copies only the backups that it would retain") {
 }
 
 TEST_CASE("a copy expires when both the retention and the leader drop it") {
-  CHECK(expired_copies({1, 2, 3}, {3, 4}, 9, {2}) == backup_times{1, 2});
+  CHECK(expired_copies({1, 2, 3, 4}, {3, 4}, 9, {2}) == backup_times{1, 2});
+  // The leader may be lost before its newest backup has been copied.
+  CHECK(expired_copies({1, 2, 3}, {3, 4}, 9, {2}) == backup_times{1});
+  CHECK(expired_copies({3}, {4}, 9, {1}).empty());
   CHECK(expired_copies({1, 2, 3}, {1, 2, 3}, 9, {1}).empty());
   CHECK(expired_copies({1, 2, 3}, {4}, 9, {4}).empty());
   CHECK(expired_copies({1, 2, 3}, {}, 9, {1}).empty());

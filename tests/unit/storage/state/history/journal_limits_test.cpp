@@ -102,13 +102,14 @@ TEST_SUITE("journal limits") {
     CHECK(has_gap_since_0());
   }
 
-  TEST_CASE_FIXTURE(cluster, "the time before a restore is a gap") {
+  TEST_CASE_FIXTURE(cluster,
+                    "an index before a restore is a gap, a time is not") {
     put("a");
     run(restore_part{"id", 0, true, storage::compress_state(encoded())});
     put("b");
     for (int i = 0; i < 2; ++i, reload()) {
       CHECK(has_gap_since_0());
-      CHECK(has_gap_since(now - 2 * second));
+      CHECK_FALSE(has_gap_since(now - 2 * second));
       CHECK_FALSE(has_gap_since(now));
     }
   }
