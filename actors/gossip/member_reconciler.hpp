@@ -71,6 +71,8 @@ struct member_reconciler_parts {
   std::string data_dir;
   /// The voter whose later generation has stopped this server, if any.
   node_id superseded_by;
+  /// The voters that have run with this log since this server started.
+  std::set<node_id> seen_with_own_log;
   std::function<status(const node_id&)> save_superseded;
   std::shared_ptr<shared_state> readers;
   clock* time = nullptr;

@@ -159,17 +159,40 @@ std::string recorded_address(const member_reconciler_state& state,
   return listed == roster.end() ? std::string() : listed->address;
 }
 
+// Only the voter that has stopped this server can make it resume.
+bool may_decide(const member_reconciler_state& state, const node_id& voter) {
+  return state.superseded_by.empty() || state.superseded_by == voter;
+}
+
 // Gossip may lead to a recovered copy of the voter's data directory. The voter
-// then still responds at its recorded address.
+// then still responds at its recorded address, or did so while this server ran.
 void stop_unless_copy(member_reconciler_ptr self, const server_record& voter) {
   const auto address = recorded_address(self->state, voter.id);
   if (address.empty() || address == voter.address)
     return set_superseded(self->state, voter.id);
+  if (self->state.seen_with_own_log.contains(voter.id))
+    return;
   ask_relation(
       self, address, voter.id, [=](std::optional<log_relation> original) {
-        if (original != log_relation::same && self->state.superseded_by.empty())
-          set_superseded(self->state, voter.id);
+        auto& state = self->state;
+        if (original == log_relation::same)
+          state.seen_with_own_log.insert(voter.id);
+        if (may_decide(state, voter.id))
+          set_superseded(state,
+                         original == log_relation::same ? node_id() : voter.id);
       });
+}
+
+void note_voters_with_own_log(member_reconciler_state& state) {
+  std::erase_if(state.seen_with_own_log,
+                [&](const node_id& id) { return !is_voter(state, id); });
+  for (const auto& [name, member] : state.server_members)
+    if (const auto server = record_of(member);
+        member.status == gossip::member_status::alive &&
+        state.superseded_by.empty() &&
+        server.generation_key == own_key(state) &&
+        server.address == recorded_address(state, server.id))
+      state.seen_with_own_log.insert(server.id);
 }
 
 // A voter that gossip does not report may have been recovered, and have dropped
@@ -206,7 +229,7 @@ void on_relation(member_reconciler_ptr self, const server_record& server,
     state.dirty.insert(server.name);
   if (relation == log_relation::same && server.id == state.superseded_by)
     set_superseded(state, {});
-  if (relation == log_relation::later && state.superseded_by.empty() &&
+  if (relation == log_relation::later && may_decide(state, server.id) &&
       is_voter(state, server.id))
     stop_unless_copy(self, server);
 }
@@ -268,9 +291,10 @@ void add_generation_tag(const member_reconciler_state& state,
   const auto own = state.members.find(state.node_name);
   const auto key =
       state.superseded_by.empty() ? own_key(state) : superseded_key;
-  if (own == state.members.end() || key == 0)
+  if (own == state.members.end() ||
+      (key == 0 && tag(own->second, generation_tag).empty()))
     return;
-  changes[generation_tag] = model::format_identifier(key);
+  changes[generation_tag] = key == 0 ? "" : model::format_identifier(key);
   // Feature gates depend on the other tags.
   if (gossip::pack_tags(gossip::merge_tags(own->second.tags, changes)).size() >
       gossip::tags_bytes_max)
@@ -282,6 +306,7 @@ void review_generations(member_reconciler_ptr self,
   auto& state = self->state;
   if (!state.carrier || !state.raft || !state.readers->raft.generation())
     return;
+  note_voters_with_own_log(state);
   auto former_claims = std::exchange(state.claims, {});
   for (const auto& server : servers_to_ask(state)) {
     auto& claim = state.claims[server.id] = former_claims[server.id];

@@ -1,5 +1,6 @@
 #include "actors/offline/new_server.hpp"
 
+#include "actors/base/random.hpp"
 #include "protocol/raft/generation.hpp"
 #include "storage/disk/hard_state.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -55,11 +56,12 @@ status write_server(const beginning& with, const node_id& id,
     return saved.failure();
   if (!with.parent)
     return saved->files.save({with.current, {}});
-  return saved->files.void_members(with.current,
-                                   {{with.current.value + 1},
-                                    {},
-                                    raft::child_generation(*with.parent, alone),
-                                    with.parent});
+  return saved->files.void_members(
+      with.current, {{with.current.value + 1},
+                     {},
+                     raft::child_generation(*with.parent, alone,
+                                            std::to_string(random_seed())),
+                     with.parent});
 }
 
 } // namespace praetor::actors

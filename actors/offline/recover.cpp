@@ -11,6 +11,7 @@
 #include "actors/raft/generation.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/model/cluster_identity.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -39,6 +40,7 @@ struct step {
 };
 
 struct plan {
+  std::string nonce = model::format_identifier(random_seed());
   std::string text;
   std::vector<step> steps;      // none: nothing has to be done
   std::vector<node_id> servers; // for `name_servers`
@@ -208,7 +210,7 @@ status carry_out(const step& one, const plan& whole) {
   auto raft = where.directory + "/raft";
   if (one.what == step_kind::name_servers)
     return storage::replace_file(disk, raft, peers_file_name,
-                                 format_peers(whole.servers));
+                                 format_peers(whole.servers, whole.nonce));
   auto ttl_clock = disk.read_all(raft + "/ttl_clock", record_bytes_max);
   if (auto ok =
           set_aside(where.directory,

@@ -1,6 +1,7 @@
 #include "actors/raft/peers_file.hpp"
 
 #include "actors/config/node_settings.hpp"
+#include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
@@ -70,7 +71,7 @@ result<listed_peer> read_peer_object(const boost::json::object& from) {
           std::string(value.get_string().data(), value.get_string().size());
     else if (name == "non_voter" && value.is_bool())
       made.votes = !value.get_bool();
-    else if (name != "address" || !value.is_string())
+    else if ((name != "address" && name != "nonce") || !value.is_string())
       return fail(
           errc::bad_input,
           "\"" + field +
@@ -119,10 +120,19 @@ result<raft::configuration> parse_peers(std::string_view text,
   return made;
 }
 
-std::string format_peers(const std::vector<node_id>& servers) {
+std::string peers_nonce(std::string_view text) {
+  const auto value = http::parse_json_document(text);
+  return !value || http::items_of(*value).empty()
+             ? ""
+             : http::text_of(http::items_of(*value).front(), "nonce");
+}
+
+std::string format_peers(const std::vector<node_id>& servers,
+                         const std::string& nonce) {
   std::string out = "[";
   for (auto& id : servers)
-    out += (out.size() > 1 ? ",\n {\"id\": \"" : "{\"id\": \"") + id + "\"}";
+    out += (out.size() > 1 ? ",\n {" : "{\"nonce\": \"" + nonce + "\", ") +
+           "\"id\": \"" + id + "\"}";
   return out + "]\n";
 }
 

@@ -37,8 +37,12 @@ using server_addresses = std::map<std::string, node_id>;
 result<raft::configuration> parse_peers(std::string_view text,
                                         const server_addresses& known);
 
+/// The optional field of the first entry; see `raft::child_generation`.
+std::string peers_nonce(std::string_view text);
+
 /// A file that names these voters.
-std::string format_peers(const std::vector<node_id>& servers);
+std::string format_peers(const std::vector<node_id>& servers,
+                         const std::string& nonce = {});
 
 /// Applies the entries after the state up to that one, committed or not.
 void apply_log(storage::state& to, const raft::log& log, log_index upto);

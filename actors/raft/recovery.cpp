@@ -224,14 +224,15 @@ status read_files(const std::string& directory, recovery_means& means,
 // and may be corrected before the first election. Neither must separate this
 // server from the other survivors.
 std::uint64_t parent_for(const raft::configuration& members,
-                         const recovered_server& made, const from_disk& found) {
+                         const std::string& nonce, const recovered_server& made,
+                         const from_disk& found) {
   const auto& [current, vote, generation, parent] = found.state;
   if (!parent || !made.superseded_by.empty())
     return generation;
   const bool had_leader =
       found.log.last_term() > made.files->state->members_void_upto();
   const bool is_repetition =
-      raft::child_generation(*parent, members) == generation &&
+      raft::child_generation(*parent, members, nonce) == generation &&
       latest_members(found.members, found.log) == members;
   return had_leader && !is_repetition ? generation : *parent;
 }
@@ -251,7 +252,8 @@ status take_peers(const agent_config& config, const node_id& self,
   if (!members->has(self))
     return fail(errc::bad_input,
                 "this server is not listed in the file; its ID is " + self);
-  const auto parent = parent_for(*members, made, found);
+  const auto nonce = peers_nonce(text);
+  const auto parent = parent_for(*members, nonce, made, found);
   if (auto ok =
           replace_members(*members, *made.snapshots, made.state, found.log);
       !ok)
@@ -259,7 +261,7 @@ status take_peers(const agent_config& config, const node_id& self,
   auto before = found.state.current;
   found.state = {{before.value + terms_left_out},
                  {},
-                 raft::child_generation(parent, *members),
+                 raft::child_generation(parent, *members, nonce),
                  parent};
   if (auto ok = made.files->state->void_members(before, found.state); !ok)
     return ok;

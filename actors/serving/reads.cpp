@@ -54,6 +54,11 @@ void answer_from(const open_request& to, const serving_parts& with,
                              to.client(verified_token(*kept)), to.presence());
 }
 
+// Responses from an empty state have the index 1.
+modify_index last_issued_index(const storage::state& state) {
+  return std::max<modify_index>(storage::newest_index(state), 1);
+}
+
 // An index beyond the leader's is from servers that have lost their data since.
 // No change would exceed it, so the query waits for the next one instead. The
 // change feed has its own response to such an index.
@@ -63,12 +68,12 @@ void answer_here(const open_request& to, const serving_parts& with,
   if (newest->migration && send_home(to, with, asked))
     return;
   auto& options = asked.options;
-  if (options.index <= storage::newest_index(*newest) ||
-      asked.query.kind == model::query_kind::changes)
+  const auto issued = last_issued_index(*newest);
+  if (options.index <= issued || asked.query.kind == model::query_kind::changes)
     return answer_from(to, with, std::move(asked), newest);
   if (options.level != http::consistency::stale && !options.is_cache_hit)
-    options.index = storage::newest_index(*newest);
-  if (options.index == storage::newest_index(*newest) ||
+    options.index = issued;
+  if (options.index == issued ||
       !with.readers->source().raft.current_leadership()->leader_known)
     return answer_from(to, with, std::move(asked), newest);
   // This server may only be behind.
@@ -78,7 +83,7 @@ void answer_here(const open_request& to, const serving_parts& with,
                      auto current = with.readers->newest();
                      auto& index = kept->options.index;
                      if (reply.failure.code == errc::ok)
-                       index = std::min(index, storage::newest_index(*current));
+                       index = std::min(index, last_issued_index(*current));
                      answer_from(to, with, std::move(*kept), current);
                    });
 }

@@ -12,13 +12,17 @@ bool is_same_cluster(const model::cluster_identity& known,
          (seen.id.key() != 0 || known.id.key() == 0);
 }
 
-} // namespace
-
-cluster_choice cluster_choice::unnamed() {
-  cluster_choice choice;
-  choice.known_.emplace();
-  return choice;
+// The backup that was restored may predate a recovery or a restore of `known`.
+bool continues(const model::cluster_identity& seen,
+               const model::cluster_identity& known) {
+  const auto is_source = [&](const auto& id) { return seen.descends_from(id); };
+  return is_source(known.id) ||
+         (!seen.restored_from.empty() &&
+          (std::ranges::any_of(known.recovered_from, is_source) ||
+           std::ranges::any_of(known.restored_from, is_source)));
 }
+
+} // namespace
 
 void cluster_choice::use(const model::cluster_identity& identity) {
   known_ = identity;
@@ -54,8 +58,7 @@ cluster_verdict cluster_choice::observe(const shown_cluster& seen,
   const bool is_outdated =
       home.descends_from(identity.id) ||
       (is_rival && (is_restored || !identity.recovered_from.empty()));
-  const bool is_successor =
-      !is_outdated && (is_restored || identity.descends_from(home.id));
+  const bool is_successor = !is_outdated && continues(identity, home);
   if (is_successor || seen.is_confirmed) {
     former_.reset();
   } else if (is_outdated || is_strict) {

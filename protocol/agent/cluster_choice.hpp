@@ -37,9 +37,6 @@ public:
   static constexpr span rival_wait = std::chrono::seconds(20);
   static constexpr std::size_t rivals_max = 16;
 
-  /// For an agent that has used a cluster without learning its ID.
-  static cluster_choice unnamed();
-
   /// `leaderless_for` is empty while the agent's generation may have a leader.
   /// `is_strict` is the setting `outage.reject_other_cluster`.
   cluster_verdict observe(const shown_cluster& seen,

@@ -22,9 +22,11 @@ model::generation_id id_in(const generation_report& report) {
 } // namespace
 
 std::uint64_t child_generation(std::uint64_t parent,
-                               const configuration& founders) {
+                               const configuration& founders,
+                               std::string_view nonce) {
   auto bytes = encode(founders);
   byte_writer(bytes).u64(parent);
+  bytes += nonce;
   const auto digest = blake2b_256(bytes);
   return byte_reader(digest).u64() | 1U;
 }

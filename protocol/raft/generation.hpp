@@ -13,9 +13,11 @@
 namespace praetor::raft {
 
 /// The generation that these servers found by recovering `parent`. Each of them
-/// computes the same one, which is never 0.
+/// computes the same one, which is never 0. `nonce` tells apart two recoveries
+/// of the same data.
 std::uint64_t child_generation(std::uint64_t parent,
-                               const configuration& founders);
+                               const configuration& founders,
+                               std::string_view nonce = {});
 
 /// Appends the sender's generation to the recipient of a message, as in
 /// "ID@0123456789abcdef". Generation zero appends nothing.

@@ -28,6 +28,12 @@ def add_client(binary, home, server):
                 config=FAST, data_dir=home / "client").start()
 
 
+def until_joined(server, client):
+    server.cli("join", client.address).ok()
+    until("the client agent",
+          lambda: client.http("PUT", "/v1/kv/probe").status == 200)
+
+
 def recover(binary, server, *flags):
     return run(binary, "recover", "-yes", *flags, str(server.data_dir))
 
@@ -93,7 +99,8 @@ def returning(binary, home):
         server.launch()
     for server in lost:
         until("the new history", lambda server=server: (
-            server.is_ready() and is_value(server, "after", b"2", "&stale")), 90)
+            server.is_ready()
+            and is_value(server, "after", b"2", "&stale")), 90)
         equal(identity(server), identity(survivor))
 
 
@@ -102,16 +109,17 @@ def keeping(binary, home):
     survivor, lost, client = lose_two_and_recover(binary, home)
     return_and_stop(survivor, lost, elects_first=False)
     survivor.kill()
+    recover(binary, survivor, "-rejoin").ok()
     for server in lost:
         server.kill()
         (server.data_dir / "raft" / "superseded").unlink()
+    for server in (*lost, survivor):
         server.launch()
     until("a leader", lost[0].is_ready)
     check(lost[0].get("/v1/kv/lost-lock"), "the write that only they had")
-    client.until_log("different cluster", 60)
     lost[0].put("/v1/kv/praetor/cluster-confirmed")
     until("the client agent follows",
-          lambda: client.http("GET", "/v1/kv/lost-lock").status == 200)
+          lambda: client.http("GET", "/v1/kv/lost-lock").status == 200, 60)
 
 
 @test("a recovery of a released cluster's data also separates its servers",
@@ -128,7 +136,7 @@ def gate(binary, home, released):
     client = add_client(binary, home, server.start())
     server.stop()
     server.binary = binary
-    server.start()
+    until_joined(server.start(), client)
     client.put("/v1/kv/a", "1")
     equal(identity(server), ("0" * 16, "0" * 16), "behind the gate")
     server.cli("operator", "autopilot", "set-config",
@@ -184,6 +192,44 @@ def recovered_copy(binary, home):
         check("stopped serving" not in server.log(), server.log())
 
 
+@test("a recovered copy stops nobody while its original is down", extended=True)
+def copy_of_failed(binary, home):
+    servers = Cluster(binary, home, config=FAST)
+    original, *others = servers.nodes
+    until("its tag", lambda: all("gen" in member["Tags"] for server in others
+                                 for member in server.get("/v1/agent/members")))
+    original.kill()
+    shutil.copytree(original.data_dir, home / "copy")
+    copy = Node(binary, "-server", "-node=s0", config=FAST,
+                data_dir=home / "copy")
+    recover(binary, copy).ok()
+    copy.start().put("/v1/kv/a", "copy")
+    until("the copy has the name", lambda: (
+        copy.cli("join", others[0].address)
+        and "another cluster" in others[0].cli("doctor").out), 90, 1)
+    for server in others:
+        server.put("/v1/kv/b", server.address)
+        check("stopped serving" not in server.log(), server.log())
+
+
+@test("two recoveries of the same data are two generations")
+def twice(binary, home):
+    servers = Cluster(binary, home, config=FAST)
+    for server in servers.nodes:
+        server.kill()
+    survivor = servers.nodes[0]
+    shutil.copytree(survivor.data_dir, home / "saved")
+    generations = set()
+    for _ in range(2):
+        recover(binary, survivor).ok()
+        survivor.start().put("/v1/kv/a")
+        generations.add(identity(survivor))
+        survivor.kill()
+        shutil.rmtree(survivor.data_dir)
+        shutil.copytree(home / "saved", survivor.data_dir)
+    equal(len(generations), 2)
+
+
 @test("a restore into new servers raises fencing tokens, each time")
 def fencing(binary, home):
     server = Node(binary, "-server", "-bootstrap", data_dir=home / "data")
@@ -196,6 +242,7 @@ def fencing(binary, home):
         server.kill()
         shutil.rmtree(home / "data")
         server.start().put("/v1/snapshot", backup)
+        until_joined(server, client)
         check(fencing_token(server, "lock") > token, "the fencing token fell")
         server.http("DELETE", "/v1/kv/lock").ok()
 

@@ -187,12 +187,12 @@ TEST_CASE("a hunt names the seed that ends its process" *
 TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
   const std::map<std::string_view, std::uint64_t> pinned = {
-      {"everything", 0x6cc12b917dde5620},   {"calm", 0xd4f4da1dbcacb908},
-      {"lossy", 0x121b593a50a75c8f},        {"partitions", 0x71fc5097d266da6c},
-      {"crashes", 0xd6d4761ef0a94e84},      {"disks", 0xff2b095376c0499f},
-      {"clocks", 0xb42bf5b0b7853e06},       {"members", 0xadc5d1a8679c4c2a},
-      {"sessions", 0x71f5d6abb852944e},     {"backlog", 0x04ec7845c7b6a4ac},
-      {"applications", 0xc4473aa49c81c7c4},
+      {"everything", 0x5bb53700af8a24d4},   {"calm", 0x39c3b29b6bfee32c},
+      {"lossy", 0x6e32f5b8e74338fb},        {"partitions", 0x942a3aeb9c0a8aef},
+      {"crashes", 0x491b24dc632d47bd},      {"disks", 0xb960efba73577717},
+      {"clocks", 0xfb58d23630bacbab},       {"members", 0xbbf1bd661d8c8420},
+      {"sessions", 0x073b4e61a13f157f},     {"backlog", 0xb3b0be5c527af044},
+      {"applications", 0x048d175363a6ca86},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

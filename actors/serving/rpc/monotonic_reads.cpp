@@ -51,8 +51,10 @@ std::optional<agent::shown_cluster> cluster_of(const shared_state& source,
   if (!identity && source.raft.generation() != 0)
     return std::nullopt;
   const auto* key = agent::confirmation_key;
+  // A copy of the cluster must not inherit the confirmation.
+  const auto confirmation = state.shard_for(key).get(key);
   return {{identity.value_or(model::cluster_identity()),
-           state.shard_for(key).get(key) != nullptr}};
+           confirmation && confirmation->modified > state.restored}};
 }
 
 } // namespace

@@ -47,11 +47,10 @@ std::optional<agent::cluster_choice> read_cluster(byte_reader& input,
                                                   int format) {
   if (format >= 3)
     return agent::cluster_choice::read(input);
-  const auto history = generation_zero::read_history(input);
-  if (!history)
+  // These formats name no cluster, so the agent accepts the first one it finds.
+  if (!generation_zero::read_history(input))
     return std::nullopt;
-  return history->applied > 0 ? agent::cluster_choice::unnamed()
-                              : agent::cluster_choice();
+  return agent::cluster_choice();
 }
 
 void write_content(byte_writer& output, view_content_ptr content) {

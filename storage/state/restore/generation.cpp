@@ -34,7 +34,9 @@ void prepare_succession(state& backup, const state& running,
   }
   const auto source =
       backup.identity ? backup.identity->id : model::generation_id{};
-  if (running.identity && running.identity->has_written(source))
+  // A backup without an ID may come from any cluster.
+  if (source.key() != 0 && running.identity &&
+      running.identity->has_written(source))
     return;
   const auto newest = newest_index(backup);
   backup.ahead += model::index_after_loss(newest, now) - newest;

@@ -100,6 +100,7 @@ struct keeper_fixture {
       return status();
     };
     raft.readers->raft.set_generation(0);
+    publish_voter("id-me");
     parts->wanted = std::move(wanted);
     parts->wanted.retry_max = 1s;
     parts->wanted.give_up = [this] { ++failures; };
@@ -154,8 +155,10 @@ struct keeper_fixture {
     one.healthy = healthy;
     one.stable_for = stable_for;
     view.servers.push_back(one);
+  }
+  void publish_voter(const node_id& id) {
     auto published = *raft.readers->raft.current_leadership();
-    published.servers[one.id].is_voter = true;
+    published.servers[id].is_voter = true;
     raft.readers->raft.set_leadership(published);
   }
   void news(change what, const gossip::member& who) {
@@ -309,7 +312,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a failed server leaves Raft, and then the "
   CHECK(changes == std::vector<std::string>{"remove id-s2"});
   CHECK(forced.empty());
   world.pass(autopilot_interval);
-  CHECK(forced == std::vector<std::string>{"s2"});
+  CHECK(std::set(forced.begin(), forced.end()) == std::set<std::string>{"s2"});
 }
 
 TEST_CASE_FIXTURE(keeper_fixture, "a living server that an operator removed "
@@ -327,7 +330,9 @@ TEST_CASE_FIXTURE(keeper_fixture, "a living server that an operator removed "
   news(change::failed, make_member("s2", true, member_status::failed));
   news(change::joined, make_member("s2", true));
   world.pass(autopilot_interval);
-  CHECK(changes == std::vector<std::string>{"add id-s2"});
+  // This Raft peer adds nobody, so the request is repeated.
+  CHECK(std::set(changes.begin(), changes.end()) ==
+        std::set<std::string>{"add id-s2"});
 }
 
 TEST_CASE_FIXTURE(keeper_fixture, "a live server returns to Raft unless the "
@@ -452,6 +457,9 @@ struct recovery_fixture : keeper_fixture {
       news(change::joined, make_member(name, true));
     }
     lead(false);
+    // This server has not met the voter since it has known its configuration.
+    news(change::failed, make_member("s1", true, member_status::failed));
+    publish_voter("id-s1");
   }
 
   void show(const std::string& name, const std::string& host,
@@ -500,6 +508,19 @@ TEST_CASE_FIXTURE(recovery_fixture, "nothing else stops a server") {
   SUBCASE("a recovered copy of a live voter") {
     carrier.said["10.0.0.2:8300"].servers = {voter("id-me")};
     show("s1", "10.0.0.9", child);
+  }
+  SUBCASE("a recovered copy of a voter that has failed meanwhile") {
+    news(change::joined, make_member("s1", true));
+    carrier.reports["10.0.0.2:8300"] = {"id-other"};
+    show("s1", "10.0.0.9", child);
+  }
+  SUBCASE("a recovered copy, once the voter is back") {
+    carrier.reports["10.0.0.2:8300"] = {"id-other"};
+    show("s1", "10.0.0.9", child);
+    REQUIRE(has_stopped());
+    carrier.reports.erase("10.0.0.2:8300");
+    carrier.said["10.0.0.2:8300"].servers = {voter("id-me")};
+    world.pass(2 * claim_interval);
   }
   SUBCASE("a recovered server that is no voter") {
     show("s2", "10.0.0.9", child);

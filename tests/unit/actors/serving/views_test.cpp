@@ -220,6 +220,7 @@ TEST_CASE_FIXTURE(table_fixture, "a thousand blocking queries share a fetch") {
 TEST_CASE_FIXTURE(table_fixture,
                   "shared queries have their own indexes and waits") {
   query.mode = view_mode::shared;
+  query.allows_stale = true; // a stale reply may precede index 99
   ask(99);
   ask(3);
   reply(200, 5);
@@ -232,6 +233,15 @@ TEST_CASE_FIXTURE(table_fixture,
   table.remove_client(query.key, 1, now);
   collect();
   CHECK(open.empty());
+}
+
+TEST_CASE_FIXTURE(table_fixture, "a shared query with an index that was never "
+                                 "issued returns at the next change") {
+  query.mode = view_mode::shared;
+  ask(99);
+  ask(3);
+  reply(200, 5);
+  CHECK(results.size() == 2);
 }
 
 TEST_CASE_FIXTURE(table_fixture, "a view ages only without a subscription") {

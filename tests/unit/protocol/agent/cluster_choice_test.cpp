@@ -106,8 +106,15 @@ TEST_CASE_FIXTURE(agent_in_pool, "a strict agent rejects wiped servers") {
   CHECK_FALSE(choice.has_open_change());
 }
 
+TEST_CASE_FIXTURE(agent_in_pool, "only a backup of our ancestry succeeds us") {
+  is_strict = true;
+  CHECK(see_in_outage(model::restored(empty, {{9, 30}})) == rejected);
+  REQUIRE(see_in_outage(recovered) == successor);
+  CHECK(see_in_outage(restored) == successor);
+}
+
 TEST_CASE("an upgraded cluster gains its ID, and is told apart from then on") {
-  auto choice = cluster_choice::unnamed();
+  cluster_choice choice;
   auto see = [&](model::generation_id id) {
     return choice.observe({{id}, false, true}, std::nullopt, false);
   };

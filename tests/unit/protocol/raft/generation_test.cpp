@@ -19,6 +19,10 @@ core blank_server() {
   settings chosen;
   chosen.self = "a";
   chosen.nonvoters = {"a"};
+  chosen.election_timeout = 150ms;
+  chosen.heartbeat = 40ms;
+  chosen.uncommitted_bytes_max = 1 << 16;
+  chosen.proposal_bytes_max = 1 << 10;
   return {chosen, {}, {}, {}, prng(1)};
 }
 
@@ -28,6 +32,7 @@ TEST_CASE("a generation depends on its parent and its founders alone") {
   CHECK(child != 0);
   CHECK(child == child_generation(0, founders));
   CHECK(child != child_generation(child, founders));
+  CHECK(child != child_generation(0, founders, "nonce"));
   CHECK(child != child_generation(0, {{"a"}, {}}));
 }
 
@@ -102,6 +107,7 @@ TEST_CASE("a server adopts a generation only while its log is empty") {
 TEST_CASE("a halted leader gives up its lease, and is not elected again") {
   auto server = blank_server();
   REQUIRE(server.bootstrap({{"a"}, {}}, 10));
+  server.tick(instant(1min)); // a server waits one timeout after its start
   server.tick(instant(1h));
   REQUIRE(server.is_leader());
   server.set_halted(true);
