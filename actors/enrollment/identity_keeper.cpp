@@ -62,6 +62,8 @@ struct identity_keeper_state : identity_keeper_parts {
   bool is_discovering = false;
   bool is_reporting_clock = false;
   std::set<std::string> joining; // gossip addresses
+  /// What the servers in the gossip pool claim, by their addresses.
+  std::map<std::string, std::uint64_t> generation_keys;
 };
 
 using identity_keeper_actor =
@@ -262,11 +264,22 @@ void report_clock(identity_keeper_ptr self) {
       .then(done, done);
 }
 
+bool is_rival(const identity_keeper_state& state, const std::string& server) {
+  const auto key = state.generation_keys.find(server);
+  const auto rivals = state.shared->enrollment.rival_generations.load();
+  return key != state.generation_keys.end() &&
+         std::ranges::count(*rivals, key->second) > 0;
+}
+
 status refresh_identity(identity_keeper_ptr self) {
   constexpr span response_time_max = std::chrono::seconds(15);
   auto& state = self->state;
   state.attempt = state.core.plan(state.time->now(), wall_now());
   const auto& attempt = state.attempt;
+  // A restored copy would revoke the servers of the original.
+  if (is_rival(state, attempt.server))
+    return fail(errc::unavailable,
+                "the server's cluster has run beside that of this host");
   auto server = reach_enrollment(state, attempt.server, attempt.is_anonymous);
   if (!server)
     return fail(errc::unavailable, "no server is known; set retry_join");
@@ -345,9 +358,13 @@ void track_live_server(identity_keeper_ptr self,
     else if (is_unconfirmed_server(member))
       sighting = model::server_sighting::claimed;
   }
-  if (auto pause = self->state.core.observe_member(
-          member.name, host_and_port(member.at.host, server_port(member)),
-          sighting))
+  const auto server = record_of(member);
+  if (sighting == model::server_sighting::none)
+    self->state.generation_keys.erase(server.address);
+  else
+    self->state.generation_keys[server.address] = server.generation_key;
+  if (auto pause = self->state.core.observe_member(member.name, server.address,
+                                                   sighting))
     pause_refresh(self, *pause);
 }
 

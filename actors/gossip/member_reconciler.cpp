@@ -231,7 +231,7 @@ void drop_failed_removals(member_reconciler_ptr self, const cluster_view& view,
 // The catalogue follows when the members have heard it.
 void make_leave(member_reconciler_ptr self, const std::string& name) {
   auto& state = self->state;
-  if (!state.prober)
+  if (!state.prober || is_of_other_generation(state, state.members.at(name)))
     return;
   log::info("agent.server.autopilot: removing failed server from the gossip "
             "pool: server={}",
@@ -302,8 +302,7 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   if (!state.unlisted.empty() && !is_unenrolled(state, one))
     state.unlisted.erase(model::fold(one.name));
   state.claimants.erase(one.name);
-  if (state.joins && is_unconfirmed_server(one) &&
-      heard->what != gossip::change::reaped)
+  if (is_unconfirmed_server(one) && heard->what != gossip::change::reaped)
     state.claimants[one.name] = one;
   if (is_server_of(one, state.datacenter))
     state.server_members[one.name] = one;

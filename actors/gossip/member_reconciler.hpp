@@ -197,6 +197,10 @@ void review_unenrolled(member_reconciler_state& state);
 
 // -- other_generations.cpp
 
+/// By its tag alone. Such a server must not be forced to leave, or its own
+/// cluster would remove it from Raft.
+bool is_of_other_generation(const member_reconciler_state& state,
+                            const gossip::member& member);
 /// Lets the server remember on this disk that it was superseded.
 void watch_for_recovery(member_reconciler_parts& parts, const server& core,
                         const std::string& data_dir,

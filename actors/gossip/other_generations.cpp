@@ -273,6 +273,12 @@ void report_foreign_servers(member_reconciler_state& state) {
 
 } // namespace
 
+bool is_of_other_generation(const member_reconciler_state& state,
+                            const gossip::member& member) {
+  const auto key = record_of(member).generation_key;
+  return key != 0 && key != superseded_key && key != own_key(state);
+}
+
 void watch_for_recovery(member_reconciler_parts& parts, const server& core,
                         const std::string& data_dir,
                         std::shared_ptr<storage::disk> disk) {

@@ -25,7 +25,8 @@ bool evict_if_revoked(member_reconciler_ptr self, const storage::state& state,
   if (!host || host->revoked_at == 0)
     return false;
   // A live member would refute this.
-  if (!gossip::is_present(member) && self->state.prober)
+  if (!gossip::is_present(member) && self->state.prober &&
+      !is_of_other_generation(self->state, member))
     request(self, self->state.prober, at::remove::value,
             gossip_force_leave{.name = member.name, .prune = true})
         .then([](const error&) {}, [](caf::error&) {});

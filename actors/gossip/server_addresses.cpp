@@ -8,12 +8,18 @@ namespace {
 
 server_list present_servers(const member_reconciler_state& state) {
   std::map<node_id, server_record> by_id;
-  // The bootstrapper connects to the claimants, which confirms real servers.
-  for (const auto* members : {&state.server_members, &state.claimants})
-    for (const auto& [name, server] : *members)
-      if (gossip::is_present(server))
-        by_id.emplace(tag(server, "id"), record_of(server));
   server_list usable;
+  for (const auto* members : {&state.server_members, &state.claimants})
+    for (const auto& [name, server] : *members) {
+      if (!gossip::is_present(server))
+        continue;
+      // The bootstrapper connects to the claimants, which confirms real
+      // servers.
+      if (state.joins || members != &state.claimants)
+        by_id.emplace(tag(server, "id"), record_of(server));
+      else
+        usable.unconfirmed_keys.push_back(record_of(server).generation_key);
+    }
   for (auto& [id, record] : by_id)
     usable.servers.push_back(std::move(record));
   return usable;

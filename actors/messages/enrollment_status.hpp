@@ -16,6 +16,9 @@ struct enrollment_status {
   /// The gossip addresses of the servers. `identity_keeper` writes them.
   shared_cell<std::vector<std::string>> servers{
       std::make_shared<const std::vector<std::string>>()};
+  /// See `cluster_choice::note_rival`. `server_client` writes them.
+  shared_cell<std::vector<std::uint64_t>> rival_generations{
+      std::make_shared<const std::vector<std::uint64_t>>()};
   /// A server has said that this host was revoked. `identity_keeper` writes it.
   std::atomic<bool> is_revoked{false};
   /// The result of `model::clock_witnesses`. `enrollment_server` writes it.

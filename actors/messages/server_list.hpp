@@ -52,13 +52,15 @@ typename Inspector::result_type inspect(Inspector& f, server_record& x) {
 /// Sorted by id.
 struct server_list {
   std::vector<server_record> servers;
+  /// The `generation_key` of each member whose role as a server is not
+  /// confirmed. Only for a client agent, and not sent between nodes.
+  std::vector<std::uint64_t> unconfirmed_keys = {};
   friend bool operator==(const server_list&, const server_list&) = default;
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, server_list& x) {
-  auto& [servers] = x;
-  return f(servers);
+  return f(x.servers);
 }
 
 } // namespace praetor::actors

@@ -43,6 +43,7 @@ public:
                           std::optional<span> leaderless_for, bool is_strict);
   /// A server with this key was present while our generation had a leader.
   void note_rival(std::uint64_t key);
+  const std::vector<std::uint64_t>& rivals() const { return rivals_; }
   /// One of our servers has stopped in favor of a later generation.
   void note_superseded() { rivals_.clear(); }
 

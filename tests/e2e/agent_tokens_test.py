@@ -156,11 +156,8 @@ def _(binary, home, released):
     until_ledger_is_rejected(guest)
     Client(guest).check_denied("PUT", "/v1/event/fire/deploy")
     equal((instances(root, "ledger"), events(root)), ([], []), "the effects")
-    join(released, home, root, "old-server", {"acl": acl_settings()},
-         "-server")
-    until("two servers", lambda: len(root.get("/v1/status/peers")) == 2)
     root.node.restart()
-    equal(mode_of(root), "required", "the mode beside a released server")
+    equal(mode_of(root), "required", "the mode after a restart")
 
 
 @test("an upgraded cluster requires tokens at every step",

@@ -326,5 +326,25 @@ def waiting_hosts(binary, home):
     until("its end", lambda: "waiting-hosts" not in errors(), 60)
 
 
+@test("an enrolled rehearsal in the gossip pool captures no host in an outage",
+      extended=True)
+def enrolled_rehearsal(binary, home):
+    head = Host(binary, "head").start()
+    worker = head.add("worker")
+    head.until_writable(worker)
+    head.as_owner("snapshot", "save", str(home / "backup")).ok()
+    copy = Host(binary, "copy").start()
+    copy.as_owner("snapshot", "restore", str(home / "backup")).ok()
+    until("the join", lambda: copy.as_owner("join", head.address).code == 0)
+    worker.until_log("EventMemberJoin: copy")
+    head.until_writable(worker)
+    head.kill()
+    worker.until_log("has run beside", 60)
+    copy.until_log("EventMemberFailed: head", 60)
+    head.start().until_writable(worker)
+    check("another generation" not in worker.log(), worker.log())
+    check("EventMemberLeave: head" not in worker.log(), worker.log())
+
+
 if __name__ == "__main__":
     main()

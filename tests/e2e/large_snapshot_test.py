@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import http.client
 import os
+import re
 import socket
 import subprocess
 
@@ -178,7 +179,8 @@ def progress(binary, home):
     fill(node, 5)
     for verb in ("save", "inspect", "restore"):
         contains(on_terminal(node, "snapshot", verb, home / "a.snap"), " MiB")
-        equal(snapshot(node, verb, home / "a.snap").ok().err, "")
+        said = snapshot(node, verb, home / "a.snap").ok().err
+        equal(re.sub(r"Server .* run:\n  praetor .*\n", "", said), "")
 
 
 @test("an interrupted save leaves no file, and an interrupted restore warns")

@@ -136,9 +136,9 @@ void save_answers(server_client_ptr self) {
   const bool may_wait = !outage.writes.allows(now, is_urgent) ||
                         (change == unsaved_change::age && !is_urgent &&
                          now < outage.saved_at + answer_age_interval);
-  if (outage.is_saving || (may_wait && !outage.has_left_generation))
+  if (outage.is_saving || (may_wait && !outage.has_new_generation))
     return;
-  outage.has_left_generation = false;
+  outage.has_new_generation = false;
   outage.is_saving = true;
   outage.saved_at = now;
   auto done = [self, now](std::uint64_t bytes) {

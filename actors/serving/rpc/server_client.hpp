@@ -143,8 +143,10 @@ struct server_client_state : server_client_parts {
 
     agent::cluster_choice cluster;
     bool must_select_servers = false;
-    /// Until that is saved, a crash would let the agent return to it.
-    bool has_left_generation = false;
+    /// Until that is saved, the agent could choose another one after a crash.
+    bool has_new_generation = false;
+    /// The keys of unconfirmed servers, and since when gossip reports them.
+    std::map<std::uint64_t, instant> unconfirmed_keys;
     span cluster_check_interval{};
     std::optional<timer_id> cluster_check_timer;
 

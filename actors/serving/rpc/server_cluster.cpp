@@ -69,7 +69,6 @@ void enter_generation(server_client_ptr self, const server_status& status,
   state.floor = status.applied;
   state.store->forget_indexes(state.floor);
   state.outage.cluster_check_interval = {};
-  state.outage.has_left_generation = true;
   agent::selector_output others;
   for (const auto& [other, server] : state.servers)
     if (server.key() != id.key())
@@ -100,6 +99,26 @@ void report_change(server_client_state& state, cluster_verdict verdict,
     log::error("agent.client: {}, and {}. {}", job.problem, effect, job.advice);
 }
 
+// The agent's generation had a leader at that time.
+void note_rivals(server_client_state& state, instant led_at) {
+  auto& cluster = state.outage.cluster;
+  auto note = [&](std::uint64_t key, instant since) {
+    if (since <= led_at && key != cluster.key() && key != superseded_key)
+      cluster.note_rival(key);
+  };
+  for (const auto& [id, server] : state.servers)
+    if (server.is_member)
+      note(server.key(), server.tagged_at);
+  for (const auto& [key, since] : state.outage.unconfirmed_keys)
+    note(key, since);
+}
+
+void publish_rivals(const server_client_state& state) {
+  state.readers->enrollment.rival_generations.store(
+      std::make_shared<const std::vector<std::uint64_t>>(
+          state.outage.cluster.rivals()));
+}
+
 // Returns whether the agent may use the server.
 bool accepts_cluster(server_client_ptr self, const server_status& status,
                      instant sent_at) {
@@ -113,10 +132,7 @@ bool accepts_cluster(server_client_ptr self, const server_status& status,
     enter_generation(self, status, verdict);
   if (verdict == cluster_verdict::own && status.cluster->has_leader &&
       status.is_current)
-    for (const auto& [id, server] : state.servers)
-      if (server.is_member && server.tagged_at <= sent_at &&
-          server.key() != cluster.key() && server.key() != superseded_key)
-        cluster.note_rival(server.key());
+    note_rivals(state, sent_at);
   report_change(state, verdict, was_open);
   // Anti-entropy then repeats what the servers have lost or denied.
   if (has_moved || (was_open && !cluster.has_open_change()))
@@ -226,6 +242,13 @@ void on_server_list(server_client_ptr self, const server_list& known) {
   for (auto& [id, server] : state.servers)
     server.is_member =
         std::ranges::count(known.servers, id, &server_record::id) > 0;
+  auto& unconfirmed = state.outage.unconfirmed_keys;
+  std::erase_if(unconfirmed, [&](const auto& entry) {
+    return std::ranges::count(known.unconfirmed_keys, entry.first) == 0;
+  });
+  for (const auto key : known.unconfirmed_keys)
+    unconfirmed.try_emplace(key, state.time->now());
+  publish_rivals(state);
   if (list_servers(self, true) || has_new_server)
     check_new_servers(self);
   else
@@ -262,6 +285,7 @@ void verify_cluster(server_client_ptr self, const node_id& id, instant sent_at,
   if (found == state.servers.end())
     return;
   auto& server = found->second;
+  const auto former_key = outage.cluster.key();
   if (status.is_superseded) {
     server.shown_key = superseded_key;
     outage.cluster.note_superseded();
@@ -276,8 +300,10 @@ void verify_cluster(server_client_ptr self, const node_id& id, instant sent_at,
                             : state.time->now() + proof_lifetime;
   outage.must_select_servers = true;
   plan_cluster_check(self);
+  publish_rivals(state);
   state.store->set_cluster(outage.cluster);
-  if (outage.has_left_generation)
+  outage.has_new_generation |= outage.cluster.key() != former_key;
+  if (outage.has_new_generation)
     save_answers(self);
   save_soon(self);
 }

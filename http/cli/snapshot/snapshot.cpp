@@ -152,8 +152,9 @@ void explain_undo(call& c, const client::client& api, client::response& done) {
     c.warn("that file may lack the writes that arrived during the restore: " +
            failure);
   if (is_token_lost)
-    c.to.err << "The restore has replaced your token, so use a management "
-                "token of the snapshot.\nIf you have none, run 'praetor acl "
+    c.to.err << "The restore has replaced your token. The owner of an enrolled "
+                "server needs none;\nothers use a management token of the "
+                "snapshot.\nIf you have none, run 'praetor acl "
                 "bootstrap'. If that reports a reset index,\nwrite the index "
                 "to DATA_DIR/acl-bootstrap-reset on the leader, and run it "
                 "again.\n";
