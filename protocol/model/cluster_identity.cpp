@@ -4,13 +4,14 @@
 #include "protocol/model/archive.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace praetor::model {
 namespace {
 
 // No cluster sustains so many writes, so the clock outruns every lost index.
-// With this rate and origin, indexes have at most 14 digits until 2070, and Lua
-// and JavaScript print them exactly.
+// With this rate and earliest origin, indexes have at most 14 digits until
+// 2070, and Lua and JavaScript print them exactly.
 constexpr std::int64_t nanoseconds_per_index = 16'000;
 constexpr wall_ns index_clock_origin = 1'672'531'200 * std::nano::den; // 2023
 // The step if the clock is behind the index, as when it was wrong at some time.
@@ -22,10 +23,11 @@ void identity_fields(auto& archive, auto& identity) {
     inner.number(cluster);
     inner.number(generation);
   };
-  auto& [id, recovered_from, restored_from] = identity;
+  auto& [id, recovered_from, restored_from, index_origin] = identity;
   id_fields(archive, id);
   archive.list(recovered_from, id_fields);
   archive.list(restored_from, id_fields);
+  archive.wide(index_origin);
 }
 
 bool has_match(const std::vector<generation_id>& ids,
@@ -59,6 +61,7 @@ cluster_identity recovered(cluster_identity parent, std::uint64_t generation) {
 
 cluster_identity restored(cluster_identity running,
                           const cluster_identity& backup) {
+  running.index_origin = std::min(running.index_origin, backup.index_origin);
   auto sources = backup.restored_from;
   sources.insert(sources.begin(), backup.recovered_from.begin(),
                  backup.recovered_from.end());
@@ -69,10 +72,18 @@ cluster_identity restored(cluster_identity running,
   return running;
 }
 
-modify_index index_after_loss(modify_index newest, wall_ns now) {
+wall_ns index_origin_of(modify_index newest, wall_ns now) {
+  const auto elapsed = std::max<wall_ns>(now, 0) / nanoseconds_per_index;
+  return std::cmp_less(newest, elapsed)
+             ? now - static_cast<wall_ns>(newest) * nanoseconds_per_index
+             : 0;
+}
+
+modify_index index_after_loss(modify_index newest, wall_ns now,
+                              wall_ns origin) {
+  origin = std::max(origin, index_clock_origin);
   const auto by_clock = static_cast<modify_index>(
-      (std::max(now, index_clock_origin) - index_clock_origin) /
-      nanoseconds_per_index);
+      (std::max(now, origin) - origin) / nanoseconds_per_index);
   return by_clock > newest ? by_clock : newest + step_without_clock;
 }
 

@@ -42,6 +42,8 @@ struct cluster_identity {
   /// The generations of other servers whose backups were restored here, and
   /// their ancestors.
   std::vector<generation_id> restored_from = {};
+  /// From when `index_after_loss` counts; 0 if the data's age is unknown.
+  wall_ns index_origin = 0;
 
   bool is_recovery_of(const generation_id& earlier) const;
   bool descends_from(const generation_id& earlier) const;
@@ -60,7 +62,10 @@ cluster_identity restored(cluster_identity running,
 
 /// The index at which a state continues if its former servers may have issued
 /// indexes beyond `newest`. Fencing tokens are indexes, and must not fall.
-modify_index index_after_loss(modify_index newest, wall_ns now);
+modify_index index_after_loss(modify_index newest, wall_ns now,
+                              wall_ns origin = 0);
+/// The `index_origin` of a cluster that has reached this index by now.
+wall_ns index_origin_of(modify_index newest, wall_ns now);
 
 /// Sixteen hexadecimal digits, as operators see an ID or a generation.
 std::string format_identifier(std::uint64_t number);

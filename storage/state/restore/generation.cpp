@@ -10,13 +10,15 @@ void begin_generation(state& on, modify_index at,
   if (on.identity && on.identity->id.generation == command.generation)
     return;
   model::cluster_identity identity{{0, command.generation}};
+  identity.index_origin = model::index_origin_of(at, command.now);
   if (on.identity || command.parent) {
     identity = model::recovered(
         on.identity ? *on.identity
                     : model::cluster_identity{{0, command.parent.value_or(0)}},
         command.generation);
     // Every result may have lost changes, so each gets a new index.
-    on.restored = model::index_after_loss(at, command.now);
+    on.restored =
+        model::index_after_loss(at, command.now, identity.index_origin);
     on.ahead += on.restored - at;
     changes.everything = true;
   }
@@ -39,7 +41,10 @@ void prepare_succession(state& backup, const state& running,
       running.identity->has_written(source))
     return;
   const auto newest = newest_index(backup);
-  backup.ahead += model::index_after_loss(newest, now) - newest;
+  backup.ahead +=
+      model::index_after_loss(
+          newest, now, backup.identity ? backup.identity->index_origin : 0) -
+      newest;
 }
 
 status store_identity(state& on, std::string_view bytes) {

@@ -43,7 +43,7 @@ void restore(state& on, state backup, wall_ns now, bool is_gate_open = true) {
 TEST_CASE("the first ID of a cluster stays, and moves no index") {
   auto cluster = new_cluster(10);
   commit(cluster, model::generation_begin{20, 11, {}, noon});
-  CHECK(*cluster.identity == model::cluster_identity{{10, 11}});
+  CHECK(cluster.identity->id == model::generation_id{10, 11});
   CHECK(put(cluster) == 3);
 }
 
@@ -55,7 +55,7 @@ TEST_CASE("a recovery skips the lost indexes, and keeps the change history") {
     put(lost);
   const auto begins_after = survivor.journal.begins_after();
   commit(survivor, model::generation_begin{20, 12, 11, noon});
-  CHECK(*survivor.identity == model::cluster_identity{{10, 12}, {{10, 11}}});
+  CHECK(*survivor.identity == model::recovered(*lost.identity, 12));
   CHECK(put(survivor) > put(lost));
   CHECK(survivor.journal.begins_after() == begins_after);
 }
@@ -77,6 +77,7 @@ TEST_CASE("indexes rise through repeated restores of one backup") {
     CHECK(cluster.identity->id.cluster == 10 + (10 * disaster));
     CHECK(cluster.identity->descends_from(backup.identity->id));
     CHECK(put(cluster) > last);
+    CHECK(put(cluster) < 1'000'000); // the jump follows the age of the data
     for (int i = 0; i < 200; ++i)
       last = put(cluster);
   }
