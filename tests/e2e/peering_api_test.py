@@ -179,11 +179,13 @@ def ineffective_exports(binary, home):
 
 @test("a cluster with an older server accepts a peering")
 def older_server(binary, home, released):
-    east, west = Side(binary, home, "east"), Side(binary, home, "west")
+    east, west = Side(binary, home, "east"), Side(released, home, "west")
     token = east.generate_token(west)
     old = Node(released, "-server", "-node=old",
                f"-join={west.nodes[0].address}", config=west.settings,
                data_dir=home / "old").start()
+    west.nodes[0].binary = binary
+    west.nodes[0].restart()
     west.establish(east, token).ok()
     until("the older server has the peering",
           lambda: old.get("/v1/peerings?stale"))

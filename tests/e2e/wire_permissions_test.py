@@ -34,6 +34,8 @@ OFFERED = {
     "aclcopier": ("acl_copier_name", "acl_copier_actor"),
     "quota": ("quota_source_name", "quota_source_actor"),
     "linktest": ("link_tester_name", "link_tester_actor"),
+    "generation": ("generation_source_name", "generation_source_actor"),
+    "backups": ("backup_source_name", "backup_source_actor"),
     "wanfed": ("gateway_locator_name", "gateway_locator_actor"),
     "wangossip": ("gossip_tunnel_name", "gossip_tunnel_actor")}
 # The carrier lets only servers reach these, whatever the message is.
@@ -43,6 +45,8 @@ FOR_SERVERS = {
     "joiner": [atom("join"), record("roster", b"\0")],
     "quota": [atom("read")],
     "linktest": [atom("report")],
+    "generation": [atom("read")],
+    "backups": [atom("read"), string("secret"), *[("@u64", bytes(8))] * 2],
     "aclcopier": [atom("report"), ("bool", b"\0")]}
 # Only servers reach these too. They exist with federation through gateways.
 FOR_FEDERATION = {
@@ -263,7 +267,8 @@ EXPECTATIONS = {
 def _():
     offers = {name for path in SOURCES.rglob("*.cpp")
               if not path.is_relative_to(SOURCES / "sim")
-              for name in re.findall(r"[>.]offer\(\s*(\w+),", path.read_text())}
+              for name in re.findall(r"\boffer\(\s*(\w+),", path.read_text())}
+    offers.discard("name")  # the parameter of a function that offers others
     equal(offers, {constant for constant, _ in OFFERED.values()}, "the offers")
     equal(set(OFFERED), {*EXPECTATIONS, *FOR_SERVERS, *FOR_FEDERATION},
           "the actors")
