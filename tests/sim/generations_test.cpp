@@ -77,7 +77,8 @@ public:
     }
   }
 
-  apps::http_response await(std::size_t node, apps::http_request request) {
+  apps::http_response await(std::size_t node,
+                            const apps::http_request& request) {
     auto result = std::make_shared<std::optional<apps::http_response>>();
     apps::send_http(all, node, request,
                     [result](const auto& response) { *result = response; });

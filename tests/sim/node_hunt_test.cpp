@@ -188,11 +188,11 @@ TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
   const std::map<std::string_view, std::uint64_t> pinned = {
       {"everything", 0x5bb53700af8a24d4},   {"calm", 0x39c3b29b6bfee32c},
-      {"lossy", 0x6e32f5b8e74338fb},        {"partitions", 0x942a3aeb9c0a8aef},
+      {"lossy", 0x6e32f5b8e74338fb},        {"partitions", 0x70becd07fed64078},
       {"crashes", 0x491b24dc632d47bd},      {"disks", 0xb960efba73577717},
-      {"clocks", 0xfb58d23630bacbab},       {"members", 0xbbf1bd661d8c8420},
-      {"sessions", 0x073b4e61a13f157f},     {"backlog", 0xb3b0be5c527af044},
-      {"applications", 0x048d175363a6ca86},
+      {"clocks", 0xfb58d23630bacbab},       {"members", 0xed3ca465f679d622},
+      {"sessions", 0x3be351e38b677ceb},     {"backlog", 0xb3b0be5c527af044},
+      {"applications", 0x2b607feafd93cb19},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

@@ -56,17 +56,16 @@ std::optional<span> leaderless_time(const server_client_state& state) {
 }
 
 // Indexes of different logs cannot be compared.
-void enter_generation(server_client_ptr self, const server_status& status,
-                      cluster_verdict verdict) {
+void enter_generation(server_client_ptr self, const model::generation_id& id,
+                      modify_index applied, cluster_verdict verdict) {
   auto& state = self->state;
-  const auto& id = status.cluster->identity.id;
   log::warn("agent.client: changing to the servers of another generation: "
             "cluster_id={} generation={}",
             model::format_identifier(id.cluster),
             model::format_identifier(id.generation));
   if (verdict == cluster_verdict::replacement)
     state.store->clear();
-  state.floor = status.applied;
+  state.floor = applied;
   state.store->forget_indexes(state.floor);
   state.outage.cluster_check_interval = {};
   agent::selector_output others;
@@ -120,18 +119,17 @@ void publish_rivals(const server_client_state& state) {
 }
 
 // Returns whether the agent may use the server.
-bool accepts_cluster(server_client_ptr self, const server_status& status,
-                     instant sent_at) {
+bool accepts_cluster(server_client_ptr self, const agent::shown_cluster& shown,
+                     const server_status& status, instant sent_at) {
   auto& state = self->state;
   auto& cluster = state.outage.cluster;
   const bool was_open = cluster.has_open_change();
-  const auto verdict = cluster.observe(*status.cluster, leaderless_time(state),
-                                       is_strict(state));
+  const auto verdict =
+      cluster.observe(shown, leaderless_time(state), is_strict(state));
   const bool has_moved = verdict >= cluster_verdict::successor;
   if (has_moved)
-    enter_generation(self, status, verdict);
-  if (verdict == cluster_verdict::own && status.cluster->has_leader &&
-      status.is_current)
+    enter_generation(self, shown.identity.id, status.applied, verdict);
+  if (verdict == cluster_verdict::own && shown.has_leader && status.is_current)
     note_rivals(state, sent_at);
   report_change(state, verdict, was_open);
   // Anti-entropy then repeats what the servers have lost or denied.
@@ -292,7 +290,7 @@ void verify_cluster(server_client_ptr self, const node_id& id, instant sent_at,
   } else if (status.cluster) {
     server.shown_key = status.cluster->identity.id.key();
   }
-  if (status.cluster ? !accepts_cluster(self, status, sent_at)
+  if (status.cluster ? !accepts_cluster(self, *status.cluster, status, sent_at)
                      : outage.cluster.key().has_value())
     status.level = service_level::none;
   server.proven_until = status.level == service_level::none

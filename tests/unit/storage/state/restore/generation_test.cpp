@@ -86,7 +86,7 @@ TEST_CASE("indexes rise through repeated restores of one backup") {
 TEST_CASE("indexes rise even if the clock is behind them") {
   const auto first = model::index_after_loss(5, noon);
   CHECK(model::index_after_loss(first, 0) > first + 1'000'000'000);
-  CHECK(model::index_after_loss(5, noon + (40 * 366 * 86400 * one_second)) <
+  CHECK(model::index_after_loss(5, noon + (one_second * 86400 * 366 * 40)) <
         100'000'000'000'000);
 }
 
