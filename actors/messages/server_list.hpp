@@ -60,7 +60,8 @@ struct server_list {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, server_list& x) {
-  return f(x.servers);
+  auto& [servers, unconfirmed_keys] = x;
+  return f(servers);
 }
 
 } // namespace praetor::actors
