@@ -1,5 +1,6 @@
 #include "protocol/base/backup_retention.hpp"
 
+#include "protocol/base/shell_word.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
@@ -227,7 +228,7 @@ std::string backup_inventory::describe_others(const std::string& writer,
     return {};
   return join_with(counts, ", ") +
          "; to review and delete them, run: praetor snapshot delete" + flags +
-         " '" + join_with(split_on(location, '\''), "'\\''") + "'";
+         " " + shell_quoted(location);
 }
 
 } // namespace praetor

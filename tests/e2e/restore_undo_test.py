@@ -157,5 +157,18 @@ def _(binary, home):
     equal(node.http("GET", "/v1/changes?since=2").status, 410)
 
 
+@test("the printed way back survives a shell, whatever its flags contain")
+def _(binary, home):
+    archive = foreign_snapshot(binary, home)
+    node = Node(binary).start()
+    for name in "it's", "a|b", "a`b`", 'a"b', "a b":
+        (home / name).write_text("token")
+        flag = f"-token-file={home / name}"
+        restored = node.cli("snapshot", "restore", flag, archive).ok()
+        command = re.search(r"^  praetor (.*)", restored.err, re.MULTILINE)[1]
+        words = run("sh", "-c", f"printf '%s\\n' {command}").ok().out
+        check(flag in words.splitlines(), command)
+
+
 if __name__ == "__main__":
     main()

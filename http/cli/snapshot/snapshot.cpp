@@ -3,7 +3,9 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/snapshot/snapshot_file.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/backup_names.hpp"
+#include "protocol/base/shell_word.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -111,9 +113,12 @@ std::string connection_flags(const client::overrides& given) {
   auto add = [&](const char* name, const std::optional<std::string>& value) {
     if (!value)
       return;
-    const char* quote =
-        value->find_first_of(" []()&;*?$") == std::string::npos ? "" : "'";
-    text += std::string(" -") + name + "=" + quote + *value + quote;
+    const bool is_plain = std::ranges::all_of(*value, [](char letter) {
+      return is_letter(letter) || is_digit(letter) ||
+             std::string_view("-_./:").find(letter) != std::string_view::npos;
+    });
+    text += std::string(" -") + name + "=" +
+            (is_plain ? *value : shell_quoted(*value));
   };
   add("http-addr", given.address);
   add("data-dir", given.data_dir);
