@@ -71,8 +71,6 @@ struct member_reconciler_parts {
   std::string data_dir;
   /// The voter whose later generation has stopped this server, if any.
   node_id superseded_by;
-  /// The voters that have run with this log since this server started.
-  std::set<node_id> seen_with_own_log;
   std::function<status(const node_id&)> save_superseded;
   std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
@@ -114,6 +112,8 @@ struct member_reconciler_state : member_reconciler_parts {
   std::map<std::string, gossip::member> claimants;
   /// Members that the leader leaves out of the catalog; see `is_unenrolled`.
   std::set<std::string> unenrolled;
+  /// The voters that have run with this log since this server started.
+  std::set<node_id> seen_with_own_log;
   std::optional<node_id> being_added; // to Raft, by this leader
   server_list servers;                // as last reported
   bool leads = false;

@@ -12,6 +12,7 @@
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/server/server.hpp"
+#include "protocol/agent/cluster_choice.hpp"
 
 #include <algorithm>
 
@@ -92,6 +93,16 @@ void ask_members(member_reconciler_ptr self, const std::string& address,
           [=](caf::error&) { done(std::nullopt); });
 }
 
+// An operator has chosen this log after the other one was recovered from it.
+bool is_confirmed_against(const shared_state& server,
+                          const model::cluster_identity& recovered) {
+  const auto state = server.state.newest();
+  const auto* key = agent::confirmation_key;
+  const auto confirmation = state->shard_for(key).get(key);
+  return confirmation && confirmation->modified > state->restored &&
+         confirmation->modified >= recovered.recovered_at;
+}
+
 // Reports nothing unless the server with this ID responds at the address.
 void ask_relation(member_reconciler_ptr self, const std::string& address,
                   const node_id& id, const relation_handler& done) {
@@ -109,7 +120,11 @@ void ask_relation(member_reconciler_ptr self, const std::string& address,
                 report_generation(*self->state.readers, self->state.id));
             if (relation == log_relation::unnamed)
               return ask_members(self, address, id, done);
-            done(relation);
+            done(relation == log_relation::later &&
+                         is_confirmed_against(*self->state.readers,
+                                              *report->identity)
+                     ? log_relation::unrelated
+                     : relation);
           },
           [=](caf::error& cause) {
             if (cause == caf::sec::remote_lookup_failed)

@@ -108,6 +108,13 @@ plan plan_rejoining(const std::vector<survivor>& all) {
   }
   made.text += "Writes that only these directories have will not be in the "
                "cluster.\n";
+  if (std::ranges::any_of(all, [](const survivor& one) {
+        return one.state.enrollment != nullptr;
+      }))
+    made.text += "A server that the cluster has revoked, as a restore into new "
+                 "servers does, cannot rejoin this way. Empty its data "
+                 "directory, and run 'praetor cluster join' with a new server "
+                 "token.\n";
   return made;
 }
 

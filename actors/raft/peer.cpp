@@ -28,6 +28,8 @@ void fail_waiting(raft_peer_ptr self, const char* why) {
 
 std::vector<std::string> addresses(const raft_peer_state& state) {
   std::vector<std::string> found;
+  if (state.core->last_index().value == 0)
+    return found; // it belongs to no cluster yet
   auto& members = state.core->committed_members();
   for (auto* some : {&members.voters, &members.nonvoters})
     for (auto& id : *some) {

@@ -23,11 +23,14 @@ void identity_fields(auto& archive, auto& identity) {
     inner.number(cluster);
     inner.number(generation);
   };
-  auto& [id, recovered_from, restored_from, index_origin] = identity;
+  auto& [id, recovered_from, restored_from, index_origin, recovered_at,
+         saved_at] = identity;
   id_fields(archive, id);
   archive.list(recovered_from, id_fields);
   archive.list(restored_from, id_fields);
   archive.wide(index_origin);
+  archive.number(recovered_at);
+  archive.wide(saved_at);
 }
 
 bool has_match(const std::vector<generation_id>& ids,

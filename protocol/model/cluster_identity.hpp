@@ -44,6 +44,10 @@ struct cluster_identity {
   std::vector<generation_id> restored_from = {};
   /// From when `index_after_loss` counts; 0 if the data's age is unknown.
   wall_ns index_origin = 0;
+  /// The first index after the log that the last recovery continued.
+  modify_index recovered_at = 0;
+  /// Set only in a cluster's own backup while it is restored: when it was saved.
+  wall_ns saved_at = 0;
 
   bool is_recovery_of(const generation_id& earlier) const;
   bool descends_from(const generation_id& earlier) const;

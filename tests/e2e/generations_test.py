@@ -109,17 +109,34 @@ def keeping(binary, home):
     survivor, lost, client = lose_two_and_recover(binary, home)
     return_and_stop(survivor, lost, elects_first=False)
     survivor.kill()
-    recover(binary, survivor, "-rejoin").ok()
     for server in lost:
         server.kill()
         (server.data_dir / "raft" / "superseded").unlink()
-    for server in (*lost, survivor):
+    for server in lost:
         server.launch()
     until("a leader", lost[0].is_ready)
     check(lost[0].get("/v1/kv/lost-lock"), "the write that only they had")
     lost[0].put("/v1/kv/praetor/cluster-confirmed")
     until("the client agent follows",
           lambda: client.http("GET", "/v1/kv/lost-lock").status == 200, 60)
+    # The operator has skipped `recover -rejoin` there.
+    survivor.launch()
+    until_doctor_says(lost[0], "A server of another cluster")
+    client.put("/v1/kv/later", "3")
+    check(all(is_value(server, "later", b"3") for server in lost), "the write")
+    survivor.kill()
+    recover(binary, survivor, "-rejoin").ok()
+    survivor.launch()
+    until("the chosen history", lambda: (
+        survivor.is_ready() and is_value(survivor, "later", b"3", "&stale")), 90)
+
+
+@test("a server that waits for others lists no peers")
+def no_peers(binary, home):
+    server = Node(binary, "-server", "-bootstrap-expect=3",
+                  data_dir=home / "data").launch()
+    server.until_log("agent running!")
+    equal(server.get("/v1/status/peers"), [])
 
 
 @test("a recovery of a released cluster's data also separates its servers",

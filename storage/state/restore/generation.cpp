@@ -16,6 +16,7 @@ void begin_generation(state& on, modify_index at,
         on.identity ? *on.identity
                     : model::cluster_identity{{0, command.parent.value_or(0)}},
         command.generation);
+    identity.recovered_at = at;
     // Every result may have lost changes, so each gets a new index.
     on.restored =
         model::index_after_loss(at, command.now, identity.index_origin);
