@@ -2,6 +2,7 @@
 
 #include "http/pki/generated_tokens.hpp"
 #include "http/pki/host_certificates.hpp"
+#include "protocol/model/cluster_identity.hpp"
 #include "storage/state/enrollment/revoked_nodes.hpp"
 #include "storage/state/enrollment/table.hpp"
 
@@ -9,8 +10,8 @@
 
 namespace praetor::actors {
 
-status prepare_enrollment(storage::state& backup,
-                          const storage::state& running) {
+status prepare_enrollment(storage::state& backup, const storage::state& running,
+                          wall_ns saved_at) {
   storage::revoke_lost_servers(backup, running);
   storage::remove_revoked_nodes(backup, running);
   const auto* saved = storage::trust_of(backup);
@@ -18,6 +19,12 @@ status prepare_enrollment(storage::state& backup,
   if (saved == nullptr || current == nullptr ||
       saved->cluster_id == current->cluster_id)
     return {};
+  if (backup.identity && running.identity &&
+      running.identity->has_written(backup.identity->id)) {
+    auto identity = std::make_shared<model::cluster_identity>(*backup.identity);
+    identity->saved_at = saved_at;
+    backup.identity = std::move(identity);
+  }
   auto trust = std::make_shared<model::cluster_trust>(*saved);
   if (auto ok = http::succeed_agent_cas(*trust, *current); !ok)
     return named("its agent CA is unusable", ok.failure());

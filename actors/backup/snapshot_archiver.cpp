@@ -24,6 +24,8 @@
 
 #include <caf/actor_system.hpp>
 
+#include <charconv>
+
 namespace praetor::actors {
 namespace {
 
@@ -243,11 +245,22 @@ std::string closed_gate_of(snapshot_archiver_ptr self,
   return {};
 }
 
+// Returns 0 unless the archive's ID ends with a time in milliseconds.
+wall_ns time_of(const http::archive_facts& facts) {
+  constexpr wall_ns nanoseconds_per_millisecond = 1'000'000;
+  const auto digits = facts.id.substr(facts.id.rfind('-') + 1);
+  wall_ns time = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), time);
+  return std::min(time, INT64_MAX / nanoseconds_per_millisecond) *
+         nanoseconds_per_millisecond;
+}
+
 // Adapts the archived state to this cluster. Returns the response if the
 // cluster cannot restore it.
 http::rendered_ptr prepare_whole(snapshot_archiver_ptr self,
                                  const model::stamp& when,
-                                 storage::state& archived) {
+                                 opened_archive& archive) {
+  auto& archived = archive.state;
   // Servers that record no history may be unable to read it.
   if (!when && archived.journal.is_kept())
     archived.journal.end();
@@ -256,7 +269,8 @@ http::rendered_ptr prepare_whole(snapshot_archiver_ptr self,
                              "failed to restore the snapshot: its " + cause +
                                  " feature (see 'praetor operator features')");
   const auto running = self->state.parts.cluster_state->state.newest();
-  if (auto ok = prepare_enrollment(archived, *running); !ok)
+  if (auto ok = prepare_enrollment(archived, *running, time_of(archive.facts));
+      !ok)
     return http::error_reply(400, "failed to restore the snapshot: " +
                                       ok.failure().text);
   return nullptr;
@@ -266,7 +280,7 @@ caf::typed_response_promise<http::rendered_ptr>
 preview_whole(snapshot_archiver_ptr self, const part_request& request,
               opened_archive archive) {
   auto promise = self->make_response_promise<http::rendered_ptr>();
-  auto response = prepare_whole(self, request.when, archive.state);
+  auto response = prepare_whole(self, request.when, archive);
   if (!response)
     response = with_findings(
         *with_left_out(*render_restore_preview(request, archive.state),
@@ -280,7 +294,7 @@ caf::typed_response_promise<http::rendered_ptr>
 restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
               opened_archive archive) {
   auto promise = self->make_response_promise<http::rendered_ptr>();
-  if (auto rejection = prepare_whole(self, given.when, archive.state)) {
+  if (auto rejection = prepare_whole(self, given.when, archive)) {
     promise.deliver(rejection);
     return promise;
   }

@@ -9,7 +9,7 @@ import shlex
 
 from advisories import ROOT, start_with_acls
 from disks import small_disk
-from enrolled import Host
+from enrolled import API, Host
 from node import Node, check, contains, equal, main, run, test, until
 
 ALONE = "-server", "-bootstrap"
@@ -38,7 +38,8 @@ def _(binary, home):
     key = home / "key"
     key.write_bytes(base64.b64encode(os.urandom(32)))
     staging = Host(binary, "staging").start()
-    staging.new_token()
+    foreign_token = staging.new_token()["ID"]
+    staging.add("tester").kill()
     staging.as_owner("snapshot", "save", home / "staging.snap").ok()
     staging.kill()
     first = Host(binary, "s1", snapshot={"encryption_key_file": str(key)})
@@ -56,8 +57,16 @@ def _(binary, home):
     equal(saved.stat().st_mode & 0o077, 0, "the permissions of others")
     contains(first.as_owner("snapshot", "list").ok().out, str(saved))
     check(saved.name not in str(first.backups()), "listed as a backup")
+    contains(first.admin("GET", f"{API}/tokens").text, foreign_token)
+    contains(first.admin("GET", API).text, "tester")
+    newcomer = first.add("cache")
     first.as_owner(*undo).ok()
     equal(first.admin("GET", "/v1/kv/orders?raw", via=client).text, "precious")
+    check(foreign_token not in first.admin("GET", f"{API}/tokens").text,
+          "the other cluster's join token remains")
+    check("tester" not in first.admin("GET", API).text,
+          "the other cluster's host remains")
+    first.until_writable(newcomer)
     first.until_writable(first.add("db"))
 
 
@@ -155,6 +164,19 @@ def _(binary, home):
         equal(node.get(f"/v1/changes?{query}")[0]["Kind"], "restore")
     # A program that follows an index must read a snapshot again.
     equal(node.http("GET", "/v1/changes?since=2").status, 410)
+
+
+@test("changes begins with a restore also after a later recovery")
+def _(binary, home):
+    wrong = foreign_snapshot(binary, home)
+    server = Node(binary, *ALONE, data_dir=home / "data").start()
+    server.cli("snapshot", "restore", wrong).ok()
+    server.kill()
+    peers = [{"id": (home / "data/node-id").read_text().strip(),
+              "address": f"{server.address}:8300"}]
+    (home / "data/raft/peers.json").write_text(json.dumps(peers))
+    server.start()
+    equal(server.get("/v1/changes?since=1h")[0]["Kind"], "restore")
 
 
 @test("the printed way back survives a shell, whatever its flags contain")

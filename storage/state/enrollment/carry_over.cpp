@@ -78,14 +78,35 @@ void merge_backup(enrollment_table& table, const enrollment_table& backup) {
       merge_backup_host(table, *saved);
 }
 
+// What is older than the cluster's own backup, but not in it, has come from
+// another cluster. It is not revoked, so that the other backup can be restored
+// again.
+void drop_foreign_records(enrollment_table& table, const enrollment_table& own,
+                          wall_ns saved_at) {
+  for (const auto& token : table.tokens.values(""))
+    if (token->created_at < saved_at && !token->is_revoked &&
+        !own.tokens.get(token->id))
+      table.tokens.erase(token->id);
+  for (const auto* hosts : {&table.hosts, &table.forgotten})
+    for (const auto& host : hosts->values(""))
+      if (host->role == model::host_role::client &&
+          host->enrolled_at < saved_at && !own.hosts.get(host->id) &&
+          !own.forgotten.get(host->id) && !own.tokens.get(host->join_token_id))
+        table.erase(*host);
+}
+
 } // namespace
 
-void carry_over_enrollment(const state& running, state& restored) {
+void carry_over_enrollment(const state& running, state& restored,
+                           wall_ns saved_at) {
   if (!running.enrollment)
     return;
   auto table = *running.enrollment;
-  if (restored.enrollment)
+  if (restored.enrollment) {
+    if (saved_at > 0)
+      drop_foreign_records(table, *restored.enrollment, saved_at);
     merge_backup(table, *restored.enrollment);
+  }
   for (const auto* gone : {&table.revoked, &table.forgotten})
     for (const auto& host : gone->values(""))
       delete_host_tokens(restored.acl, restored.restored, *host);

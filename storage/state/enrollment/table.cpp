@@ -226,10 +226,7 @@ void enrollment_table::put(const model::host_record& host) {
   };
   erase_forgotten(host.id);
   if (host.revoked_at == 0 && host.forgotten_at != 0) {
-    hosts.erase(host.id);
-    names.erase(name);
-    if (auto last = last_revoked.get(name))
-      names.put(name, last);
+    erase(host);
     forgotten.put(host.id, record);
     forgotten_names.put(name, record);
     return;
@@ -248,6 +245,15 @@ void enrollment_table::put(const model::host_record& host) {
   if (auto holder = names.get(name);
       !holder || holder->id == host.id || holder->revoked_at != 0)
     names.put(name, last_revoked.get(name));
+}
+
+void enrollment_table::erase(const model::host_record& host) {
+  const auto name = model::fold(host.node);
+  erase_forgotten(host.id);
+  hosts.erase(host.id);
+  names.erase(name);
+  if (auto last = last_revoked.get(name))
+    names.put(name, last);
 }
 
 const model::cluster_trust* trust_of(const state& from) {

@@ -32,6 +32,8 @@ struct enrollment_table {
   void put(const model::join_token_record& token);
   /// For a host that the cluster has lost. Its name is free again.
   void revoke_as_replaced(model::host_record host);
+  /// For a host that is not revoked.
+  void erase(const model::host_record& host);
   void erase_forgotten(const std::string& id);
 };
 
@@ -56,7 +58,10 @@ status apply_enrollment(state& on, modify_index at,
                         model::change_set& changes);
 
 /// Adds the running cluster's records to a restored state, so that a restore
-/// neither locks out a host nor undoes a revocation.
-void carry_over_enrollment(const state& running, state& restored);
+/// neither locks out a host nor undoes a revocation. If the state is the
+/// cluster's own of the time `saved_at`, this omits the client hosts and join
+/// tokens that a restore of another cluster's backup has added since.
+void carry_over_enrollment(const state& running, state& restored,
+                           wall_ns saved_at = 0);
 
 } // namespace praetor::storage

@@ -317,7 +317,7 @@ modify_index start_of(const state& from, const model::change_filter& by) {
   const auto first = from.journal.begins_after();
   if (by.since_time != 0)
     return std::max(from.journal.index_before(by.since_time),
-                    from.restored == first + 1 ? first : 0);
+                    from.journal.begins_with_restore() ? first : 0);
   if (by.is_new)
     return newest_index(from);
   return by.since.value_or(from.journal.begins_after());

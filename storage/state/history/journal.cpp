@@ -102,6 +102,16 @@ void journal::begin(modify_index after, key_versions older) {
   older_ = std::move(older);
 }
 
+bool journal::begins_with_restore() const {
+  bool is_restore = false;
+  recent_.each_after(begins_after_, {}, [&](const model::change& first) {
+    is_restore = first.kind == model::change_kind::restore &&
+                 first.index == begins_after_ + 1;
+    return false;
+  });
+  return is_restore;
+}
+
 void journal::append(model::change one) {
   // The first changes of a large command may have left before its last come.
   PRAETOR_ASSERT(is_kept_ && one.index >= last_index_);

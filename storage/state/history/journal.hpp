@@ -32,6 +32,8 @@ public:
   /// here. 0: every change since the cluster began.
   bool is_kept() const { return is_kept_; }
   modify_index begins_after() const { return begins_after_; }
+  /// Whether it began at a restore, and so says nothing of the state before.
+  bool begins_with_restore() const;
   /// The number of changes, without output-only updates of checks.
   std::size_t size() const { return recent_.size(); }
   /// The size without compression, and without records that the state has too.

@@ -60,7 +60,7 @@ private:
     // A history that a restore has begun does not describe the state before it.
     const auto begins_after = now_.journal.begins_after();
     if (request_.at <
-        begins_after + (begins_after + 1 == now_.restored ? 1 : 0))
+        begins_after + (now_.journal.begins_with_restore() ? 1 : 0))
       return fail(errc::not_found,
                   "the change history does not reach back to index " + index);
     return {};

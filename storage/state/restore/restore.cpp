@@ -92,7 +92,7 @@ void take_over(state& on, modify_index at, state made) {
   // place.
   if (!made.autopilot)
     made.autopilot = on.autopilot;
-  carry_over_enrollment(on, made);
+  carry_over_enrollment(on, made, source ? source->saved_at : 0);
   on = std::move(made);
 }
 
