@@ -1,5 +1,6 @@
 #include "actors/backup/backup_writer.hpp"
 
+#include "protocol/base/strings.hpp"
 #include "actors/backup/backup_copier.hpp"
 #include "actors/backup/backup_location.hpp"
 #include "actors/backup/state_archive.hpp"
@@ -96,12 +97,15 @@ void report_other_writers(const backup_folder& in, const backup_target& target,
   // Before this term, a leader of an earlier release may have been writing.
   const auto recent =
       3 * std::min<span>(target.interval, std::chrono::days(1)).count();
+  const auto active = inventory.other_writers(
+      in.writer, std::max(in.writer_since, now - recent), now);
   process_jobs().set_problem(
       backup_second_writer_job,
-      inventory.describe_others(in.writer, target.path,
-                                std::max(in.writer_since, now - recent), now));
-  process_jobs().set_problem(backup_others_job,
-                             inventory.describe_others(in.writer, target.path));
+      active.empty() ? "" : "writer " + join_with(active, ", "));
+  // Nobody is offered a command that deletes the backups of a running cluster.
+  process_jobs().set_problem(
+      backup_others_job,
+      active.empty() ? inventory.describe_others(in.writer, target.path) : "");
 }
 
 void review_backup_keys(const std::vector<backup_entry>& backups,

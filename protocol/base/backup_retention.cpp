@@ -209,21 +209,31 @@ backup_inventory::files_of(const std::string& writer, wall_ns saved_at,
   return expired;
 }
 
-std::string backup_inventory::describe_others(const std::string& writer,
-                                              const std::string& location,
-                                              wall_ns after,
-                                              wall_ns until) const {
+std::vector<std::string>
+backup_inventory::other_writers(const std::string& writer, wall_ns after,
+                                wall_ns until) const {
   constexpr std::size_t listed_max = 5; // doctor cuts long texts
-  std::vector<std::string> counts;
-  std::string flags;
+  std::vector<std::string> others;
   for (const auto& [other, backups] : by_writer())
-    if (other != writer && counts.size() < listed_max &&
+    if (other != writer && others.size() < listed_max &&
         std::ranges::any_of(backups, [&](const backup_entry& backup) {
           return backup.created_at > after && backup.created_at <= until;
-        })) {
-      counts.push_back(std::to_string(backups.size()) + " by writer " + other);
-      flags += " -writer=" + other;
-    }
+        }))
+      others.push_back(other);
+  return others;
+}
+
+std::string
+backup_inventory::describe_others(const std::string& writer,
+                                  const std::string& location) const {
+  const auto backups = by_writer();
+  std::vector<std::string> counts;
+  std::string flags;
+  for (const auto& other : other_writers(writer)) {
+    counts.push_back(std::to_string(backups.at(other).size()) + " by writer " +
+                     other);
+    flags += " -writer=" + other;
+  }
   if (counts.empty())
     return {};
   return join_with(counts, ", ") +

@@ -82,11 +82,14 @@ public:
   /// writer's markers that have no backup. Only those before `saved_at`.
   std::vector<std::string> files_of(const std::string& writer, wall_ns saved_at,
                                     const backup_times& backups) const;
-  /// Names the other writers that have a backup in (after, until], and the
-  /// command that deletes their backups. Empty if there are none.
+  /// Names the other writers that have a backup in (after, until].
+  std::vector<std::string> other_writers(const std::string& writer,
+                                         wall_ns after = 0,
+                                         wall_ns until = INT64_MAX) const;
+  /// Counts the backups of other writers, and names the command that deletes
+  /// them. Empty if there are none.
   std::string describe_others(const std::string& writer,
-                              const std::string& location, wall_ns after = 0,
-                              wall_ns until = INT64_MAX) const;
+                              const std::string& location) const;
 
 private:
   struct file_group {

@@ -58,7 +58,8 @@ TEST_CASE_FIXTURE(location, "backups of others are reported and never expire") {
   CHECK(list()
             .describe_others("copy", "/b")
             .ends_with("delete -writer=real -writer=unknown '/b'"));
-  CHECK(list().describe_others("copy", "/b", 3).empty());
+  CHECK(list().other_writers("copy", 1, 2) == std::vector<std::string>{"real"});
+  CHECK(list().other_writers("copy", 3).empty());
 }
 
 TEST_CASE_FIXTURE(location, "a writer outlives its servers and addresses") {
