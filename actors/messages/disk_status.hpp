@@ -42,6 +42,10 @@ public:
   void set_slow(bool is_slow) { slow_.store(is_slow); }
   bool is_slow() const { return slow_.load(); }
 
+  /// Committed entries wait for a write that has already taken unusually long.
+  void set_delays_commits(bool delays) { delays_commits_.store(delays); }
+  bool delays_commits() const { return delays_commits_.load(); }
+
   void count_read_failure() { ++read_failures_; }
   std::uint64_t read_failures() const { return read_failures_; }
 
@@ -56,6 +60,7 @@ private:
   std::atomic<bool> full_{false};
   std::atomic<bool> stalled_{false};
   std::atomic<bool> slow_{false};
+  std::atomic<bool> delays_commits_{false};
   std::atomic<bool> snapshot_failing_{false};
   std::atomic<std::uint64_t> read_failures_{0};
 };

@@ -280,6 +280,7 @@ read(leader_client_ptr self, read_mode mode, bool is_probe = false) {
   auto promise = self->make_response_promise<read_index_reply>();
   leader_client_state::reader added{wait_end(state), promise, is_probe};
   added.ends_in_lag = has_bit(mode, ends_in_lag_bit);
+  added.ends_in_delay = has_bit(mode, ends_in_delay_bit);
   const auto proof = basic_mode(mode);
   if (has_bit(mode, ends_in_outage_bit)) {
     if (is_in_outage(state)) {
@@ -357,13 +358,20 @@ void await_outage(leader_client_ptr self) {
 }
 
 void end_reads_in_lag(leader_client_state& state) {
-  if (!state.readers->is_lagging_follower())
+  const auto& own = *state.readers;
+  const bool is_lagging = own.is_lagging_follower();
+  const bool is_delayed = own.disk.delays_commits() &&
+                          own.raft.current_leadership()->has_remote_leader();
+  if (!is_lagging && !is_delayed)
     return;
+  auto ends = [&](const leader_client_state::reader& waiting) {
+    return is_lagging ? waiting.ends_in_lag : waiting.ends_in_delay;
+  };
   for (auto& [index, waiting] : state.behind)
-    if (waiting.ends_in_lag)
+    if (ends(waiting))
       waiting.promise.deliver(read_index_reply{follower_lags(), {}});
   std::erase_if(state.behind,
-                [](const auto& entry) { return entry.second.ends_in_lag; });
+                [&](const auto& entry) { return ends(entry.second); });
 }
 
 void tick(leader_client_ptr self) {

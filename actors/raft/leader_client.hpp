@@ -88,6 +88,7 @@ struct leader_client_state : leader_client_parts {
     bool has_read_index = true;
     bool ends_in_outage = false; // see `lease_unless_outage`
     bool ends_in_lag = false;    // see `unless_lagging`
+    bool ends_in_delay = false;  // see `lease_unless_delayed`
   };
   struct read_queue {
     std::vector<reader> next; // sent with the next question

@@ -64,9 +64,13 @@ void watch_progress(raft_peer_ptr self) {
   publish_freshness(state);
   check_disk_stall(self);
   auto& shared = *state.readers;
-  const bool waits_for_disk =
-      state.saving && core.commit_index() > core.saved_index() &&
-      now - state.save_began >= current_lag_max(core) / 2;
+  constexpr span slow_save_time = std::chrono::milliseconds(75);
+  const auto commit_delay =
+      state.saving && core.commit_index() > core.saved_index()
+          ? now - state.save_began
+          : span{};
+  const bool waits_for_disk = commit_delay >= current_lag_max(core) / 2;
+  shared.disk.set_delays_commits(commit_delay >= slow_save_time);
   shared.disk.set_slow(!shared.raft.is_current(now) && state.saving &&
                        (waits_for_disk || shared.disk.is_slow()));
   notify_of_lag(state, now);

@@ -9,6 +9,7 @@ namespace praetor::actors {
 
 inline constexpr unsigned ends_in_outage_bit = 2;
 inline constexpr unsigned ends_in_lag_bit = 4;
+inline constexpr unsigned ends_in_delay_bit = 8;
 
 constexpr bool has_bit(read_mode mode, unsigned bit) {
   return (static_cast<unsigned>(mode) & bit) != 0;
@@ -31,6 +32,11 @@ inline constexpr read_mode lease_unless_outage{ends_in_outage_bit};
 constexpr read_mode unless_lagging(read_mode mode) {
   return static_cast<read_mode>(static_cast<unsigned>(mode) | ends_in_lag_bit);
 }
+
+/// Like `unless_lagging(read_mode::lease)`, but also fails while a follower's
+/// disk delays committed entries. It is for a reader that has other servers.
+inline constexpr read_mode lease_unless_delayed{ends_in_lag_bit |
+                                                ends_in_delay_bit};
 
 inline error follower_lags() {
   return fail(errc::unavailable, "this server is behind the leader");

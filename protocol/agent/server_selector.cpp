@@ -19,6 +19,8 @@ constexpr span server_failure_memory = std::chrono::seconds(30);
 // probably the agent's own link, or the load that moves with it.
 constexpr span futile_move_time = std::chrono::milliseconds(1200);
 constexpr int futile_moves_max = 5;
+// A follower needs up to twice the leader's round trips to confirm a quorum.
+constexpr int slower_quorum_factor = 3;
 
 // What a distant server needs for a response with one retransmission.
 span travel_time(const server_load& load) {
@@ -39,11 +41,25 @@ server_selector::record* server_selector::find(const node_id& id) {
   return found == servers_.end() ? nullptr : &*found;
 }
 
+// An avoided server has been worse than the chosen one.
+bool server_selector::may_be_current(const record& server, instant now) const {
+  const auto& status = server.status;
+  return server.is_listed && now >= server.avoided_until && !status.is_bad() &&
+         (!status.awaited || now - status.awaited_since <
+                                 probe_spacing + travel_time(server.load));
+}
+
 bool server_selector::expects_current(instant now) const {
-  auto server = std::ranges::find(servers_, chosen(), &record::id);
-  return level_ == service_level::full &&
-         std::ranges::count(servers_, true, &record::is_listed) > 1 &&
-         now - server->status.failing_since.value_or(now) < search_patience;
+  if (level_ != service_level::full ||
+      std::ranges::count(servers_, true, &record::is_listed) < 2)
+    return false;
+  const auto& status =
+      std::ranges::find(servers_, chosen(), &record::id)->status;
+  return now - status.failing_since.value_or(now) < search_patience &&
+         (!status.is_bad() ||
+          std::ranges::any_of(servers_, [&](const record& other) {
+            return may_be_current(other, now);
+          }));
 }
 
 // A server that has not been tested is presumed to be fine.
@@ -188,6 +204,7 @@ void server_selector::on_quorum(const node_id& id, bool is_confirmed,
                                 instant now) {
   if (auto* server = find(id)) {
     server->quorum.awaited.reset();
+    server->quorum.duration = now - server->quorum.awaited_since;
     set_result(server->quorum, is_confirmed ? grade::passed : grade::none, now);
   }
 }
@@ -319,7 +336,10 @@ void server_selector::abandon(record& failing, const record& better,
   PRAETOR_ASSERT(&failing != &better);
   PRAETOR_ASSERT(better.is_listed);
   const bool is_quorum = which == &record::quorum;
-  if (is_quorum && now - better.quorum.answered_at < quorum_skew)
+  if (is_quorum && (now - better.quorum.answered_at < quorum_skew ||
+                    (!failing.quorum.is_bad() &&
+                     now - failing.quorum.awaited_since <
+                         slower_quorum_factor * better.quorum.duration)))
     return;
   // Both may have recovered from a common cause, such as an election.
   if (auto& own = failing.*which;
@@ -350,7 +370,7 @@ void server_selector::abandon(record& failing, const record& better,
     failing.failed_at = now;
   }
   output_.abandoned.push_back(failing.id);
-  if (is_quorum)
+  if (is_quorum && grade_of(failing, now) == grade::none)
     output_.lost.push_back(failing.id);
 }
 

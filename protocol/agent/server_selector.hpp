@@ -5,7 +5,8 @@
 // that it waits for, and abandons one only if it fails a test that another
 // server has passed since. There are two tests. Every server in use must report
 // that it is current. One with a late request must also confirm its leader with
-// a quorum.
+// a quorum, and fails that test only if it takes several times as long as
+// another server.
 //
 // A small probe may pass where requests do not, so an abandoned server is
 // avoided for minutes, and twice as long after each further failure.
@@ -46,7 +47,7 @@ struct selector_output {
   std::vector<std::pair<node_id, probe_kind>> probes;
   /// Their reads must move to the chosen server.
   std::vector<node_id> abandoned;
-  /// Their writes are unlikely to get a response.
+  /// They do not even respond to pings, so their writes are probably lost.
   std::vector<node_id> lost;
   /// When to call `advance`, unless there is input before.
   std::optional<instant> next;
@@ -83,7 +84,8 @@ public:
   bool suspects_outage() const { return suspected_since_.has_value(); }
   /// After this time, the response to the next ping is overdue.
   span silence_max(const node_id& id);
-  /// Whether the chosen server should refuse a read unless it is current.
+  /// Whether the chosen server should refuse a read unless it is current. Once
+  /// it has refused one, that holds only while another server may be better.
   bool expects_current(instant now) const;
 
   /// A large fleet probes less often, so that it does not flood its servers.
@@ -120,6 +122,7 @@ private:
     std::optional<instant> sent_at;
     std::optional<grade> result;
     instant answered_at{};
+    span duration{};    // of the last probe
     instant retry_at{}; // after a bad result
     /// Set only while the server is in use.
     std::optional<instant> failing_since;
@@ -147,6 +150,7 @@ private:
   bool is_late(const record& server, instant now) const;
   bool is_silent(const record& server, test_of which, instant now) const;
   grade grade_of(const record& server, instant now) const;
+  bool may_be_current(const record& server, instant now) const;
   std::vector<record*> by_preference(instant now);
   void choose_best(instant now, const record* unreachable = nullptr);
   void rebalance(instant now);

@@ -142,6 +142,33 @@ TEST_CASE_FIXTURE(sick_cluster, "equally sick servers keep their leader") {
   CHECK(term_now() == term);
 }
 
+TEST_CASE_FIXTURE(sick_cluster, "equally sick servers fail no agent's write") {
+  SUBCASE("slow disks") {
+    for (std::size_t server = 0; server < cluster.size(); ++server)
+      cluster.at(server).pace = {20ms, 1500ms};
+  }
+  SUBCASE("long round trips") {
+    cluster.net().sky = {.delay_min = 140ms, .delay_max = 160ms};
+  }
+  std::vector<response_ptr> writes;
+  for (std::size_t round = 0; round < 200; ++round) {
+    writes.push_back(write(cluster.size() + (round % 4)));
+    REQUIRE(cluster.run_for(150ms));
+  }
+  for (const auto& response : writes)
+    CHECK(await(response, 10s).body == "true");
+}
+
+TEST_CASE_FIXTURE(sick_cluster, "a stale read waits for no follower's disk") {
+  for (const std::size_t number : {1, 2})
+    cluster.at(follower(number)).pace = {number * 200ms, number * 200ms};
+  for (auto agent = cluster.size(); agent < cluster.stations(); ++agent) {
+    REQUIRE(await(write(agent), 2s).status == 200);
+    CHECK(await(send(agent, "/v1/kv/key?stale"), 150ms).status == 200);
+    cluster.run_for(1s);
+  }
+}
+
 TEST_CASE_FIXTURE(sick_cluster, "a write fails while all disks hang") {
   for (std::size_t server = 0; server < cluster.size(); ++server)
     hang_disk(cluster, server);

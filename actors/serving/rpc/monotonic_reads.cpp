@@ -14,14 +14,14 @@ namespace {
 // Waits for the leader's read index rather than for the sender's index, which a
 // rebuilt cluster may never reach. Without a leader it fails at once, because
 // another server may have a newer state.
-void catch_up_with_leader(rpc_server_ptr self,
+void catch_up_with_leader(rpc_server_ptr self, read_mode mode,
                           const std::function<void(bool)>& done) {
   auto& with = *self->state.with;
   auto& source = with.readers->source();
   if (!source.raft.current_leadership()->leader_known ||
       source.is_lagging_follower())
     return done(false);
-  request(self, with.cluster, at::read::value, unless_lagging(read_mode::lease))
+  request(self, with.cluster, at::read::value, mode)
       .then(
           [done](const read_index_reply& reply) {
             done(reply.failure.code == errc::ok);
@@ -140,7 +140,7 @@ pass_poll(rpc_server_ptr self, const remote_request& poll) {
   else if (served_index(source) >= terms.min_index.value_or(0))
     pass(true);
   else
-    catch_up_with_leader(self, pass);
+    catch_up_with_leader(self, unless_lagging(read_mode::lease), pass);
   return promise;
 }
 
@@ -157,7 +157,7 @@ void execute_monotonic(rpc_server_ptr self, const open_request& to,
   if (served_index(self->state.with->readers->source()) >= min_index)
     return run(std::move(action));
   auto held = std::make_shared<http::action>(std::move(action));
-  catch_up_with_leader(self, [=](bool has_caught_up) {
+  catch_up_with_leader(self, lease_unless_delayed, [=](bool has_caught_up) {
     if (!to.is_awaited())
       return;
     if (has_caught_up)
@@ -202,7 +202,7 @@ report_status(rpc_server_ptr self, const remote_request& probe,
       served_index(source) >= std::max(min_index, known_index))
     respond(false);
   else
-    catch_up_with_leader(self, respond);
+    catch_up_with_leader(self, unless_lagging(read_mode::lease), respond);
   return promise;
 }
 
@@ -230,12 +230,13 @@ resolve_monotonic(rpc_server_ptr self, const remote_question& forwarded) {
     self->send(self->state.dns, at::received::value, std::move(question));
     return promise;
   }
-  catch_up_with_leader(self, [self, port, question](bool has_caught_up) {
-    if (has_caught_up)
-      self->send(self->state.dns, at::received::value, question);
-    else
-      port->deliver(refused_packet());
-  });
+  catch_up_with_leader(
+      self, lease_unless_delayed, [self, port, question](bool has_caught_up) {
+        if (has_caught_up)
+          self->send(self->state.dns, at::received::value, question);
+        else
+          port->deliver(refused_packet());
+      });
   return promise;
 }
 

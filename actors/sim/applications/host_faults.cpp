@@ -86,6 +86,25 @@ void hang_disk(world& cluster, prng& rng) {
   cluster.time.after(draw_duration(rng), [&server] { server.pace = {}; });
 }
 
+// As on shared storage, or far from the servers, none is better than another.
+void slow_all_servers(world& cluster, prng& rng) {
+  const auto duration = draw_duration(rng);
+  const bool is_storage = rng.below(2) == 0;
+  const auto end = cluster.time.now() + duration;
+  for (std::size_t index = 0; index < cluster.size(); ++index) {
+    auto& server = cluster.at(index);
+    if (is_storage) {
+      server.pace = disk_pace{20ms, 800ms};
+      cluster.time.after(duration, [&server] { server.pace = {}; });
+      continue;
+    }
+    for (auto host = cluster.size(); host < cluster.stations(); ++host) {
+      cluster.net().clog(index, host, 150ms, end);
+      cluster.net().clog(host, index, 150ms, end);
+    }
+  }
+}
+
 // With `leave_on_terminate`, a restart removes the host from the catalog.
 void leave_and_return(site& where, prng& rng) {
   const auto host = where.pick_host(rng);
@@ -114,6 +133,7 @@ std::vector<storm_event> host_faults(site& where) {
       {"bad_links", [&](prng& rng) { degrade_links(cluster, rng); }},
       {"stutter", [&](prng& rng) { stutter(cluster, rng); }, true},
       {"hung_disk", [&](prng& rng) { hang_disk(cluster, rng); }},
+      {"slow_servers", [&](prng& rng) { slow_all_servers(cluster, rng); }},
       {"restart_agent",
        [&](prng& rng) {
          auto host = where.pick_host(rng);

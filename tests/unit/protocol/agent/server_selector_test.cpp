@@ -93,6 +93,56 @@ TEST_CASE_FIXTURE(selecting, "equally sick servers cause no move") {
   CHECK_FALSE(selector.expects_current(now));
 }
 
+TEST_CASE_FIXTURE(selecting, "no read waits for a better server that does not "
+                             "exist") {
+  set_all(behind);
+  selector.on_not_current(first, now);
+  CHECK(selector.expects_current(now));
+  pass(50ms);
+  CHECK_FALSE(selector.expects_current(now));
+}
+
+/// The first server has a late write, and each confirms its quorum after a
+/// time.
+struct late_write : selecting {
+  bool has_lost_writes = false;
+
+  void run(span own_time, span other_time) {
+    std::multimap<instant, node_id> confirmations;
+    loads[first] = {.oldest_request = now};
+    for (const auto end = now + 5s; now < end; now += 25ms) {
+      for (; !confirmations.empty() && confirmations.begin()->first <= now;
+           confirmations.erase(confirmations.begin()))
+        selector.on_quorum(confirmations.begin()->second, true, now);
+      const auto output = selector.advance(loads, now);
+      has_lost_writes |= !output.lost.empty();
+      for (const auto& [id, kind] : output.probes)
+        if (kind == probe_kind::quorum)
+          confirmations.emplace(now + (id == first ? own_time : other_time),
+                                id);
+        else
+          respond(id);
+    }
+  }
+};
+
+TEST_CASE_FIXTURE(late_write, "a slow quorum moves only to a much faster one") {
+  SUBCASE("a follower and the leader at a distance") {
+    run(900ms, 600ms);
+    CHECK(selector.chosen() == first);
+  }
+  SUBCASE("a server that responds to pings keeps its writes") {
+    run(1h, 25ms);
+    CHECK(selector.chosen() != first);
+    CHECK_FALSE(has_lost_writes);
+  }
+  SUBCASE("a silent one loses them") {
+    conditions[first] = silent;
+    run(1h, 25ms);
+    CHECK(has_lost_writes);
+  }
+}
+
 TEST_CASE_FIXTURE(selecting, "an abandoned server is avoided although it "
                              "passes probes, and is used again later") {
   conditions[first] = behind;
