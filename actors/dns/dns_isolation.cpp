@@ -141,10 +141,12 @@ bool local_sources::contains(const ip_address& source) const {
 
 bool defers_to_other_nameserver(const dns_responder_state& state,
                                 const dns_question& question) {
-  if (!question.source || state.help.time == nullptr)
+  const auto cut_off_at = state.memory->source().gossip.cut_off_at.load();
+  if (cut_off_at == instant::max() || !question.source ||
+      state.help.time == nullptr)
     return false;
   const auto now = state.help.time->now();
-  return now >= state.memory->source().gossip.cut_off_at.load() &&
+  return now >= cut_off_at &&
          !current_local_sources(now).contains(*question.source);
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // A resolver tries its next nameserver only after a failure. An agent that is
-// cut off therefore gives its saved answers only to programs on its own host.
+// cut off therefore gives its old answers only to programs on its own host.
 
 #include "actors/config/addresses.hpp"
 #include "protocol/base/ip_network.hpp"
@@ -39,8 +39,8 @@ private:
   std::vector<ip_network> networks_;
 };
 
-/// For a query that no server responds to: whether it must get SERVFAIL instead
-/// of a saved answer.
+/// For a query that has no current answer here: whether it must get SERVFAIL
+/// instead of an old one.
 bool defers_to_other_nameserver(const dns_responder_state& state,
                                 const dns_question& question);
 

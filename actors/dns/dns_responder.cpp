@@ -4,6 +4,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/dns/dns_aliases.hpp"
 #include "actors/dns/dns_clients.hpp"
+#include "actors/dns/dns_isolation.hpp"
 #include "actors/dns/dns_permitted.hpp"
 #include "actors/dns/dns_prepared.hpp"
 #include "actors/dns/dns_store.hpp"
@@ -414,6 +415,9 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
   if (is_reply && !view.was_asked())
     return question.from->send(std::move(found.bytes));
   if (found.what != dns::outcome::kind::recurse) {
+    if (defers_to_other_nameserver(state, question) &&
+        !state.memory->source().raft.is_current(state.help.time->now()))
+      return send_failure(state, question);
     if (state.help.cluster && state.memory->source().is_lagging_follower())
       return ask_server(self, state.help.cluster, question);
     if (!is_fresh && is_too_old(state, now, can_serve_stale))

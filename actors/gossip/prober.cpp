@@ -10,6 +10,7 @@
 #include "actors/gossip/prober_health.hpp"
 #include "actors/gossip/prober_log.hpp"
 #include "protocol/gossip/codec.hpp"
+#include "protocol/gossip/duplicates.hpp"
 #include "protocol/gossip/gateway_address.hpp"
 #include "protocol/gossip/memberlist.hpp"
 
@@ -46,6 +47,9 @@ void on_event(gossip_prober_ptr self, gossip::event& what) {
   if (auto* line = std::get_if<gossip::note>(&what))
     return log_gossip_line(state, log_level_of(line->how), line->text);
   if (auto* ended = std::get_if<gossip::join_ended>(&what)) {
+    if (state.published && state.core->members().size() == 1 &&
+        gossip::is_identity_in_use(ended->failure))
+      state.published->is_refused = true;
     if (!start_consul_probe(state, *ended))
       end_join(state, *ended);
     return;
@@ -57,6 +61,8 @@ void on_event(gossip_prober_ptr self, gossip::event& what) {
   }
   if (auto* change = std::get_if<gossip::member_change>(&what)) {
     log_member_change(state, *change);
+    if (state.published && state.core->members().size() > 1)
+      state.published->is_refused = false;
     state.roles.observe(*change);
     state.roles.correct(change->who);
     if (!gossip::is_present(change->who) && is_server(change->who))

@@ -6,6 +6,7 @@
 #include "actors/gossip/server_roles.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/gossip_port.hpp"
+#include "actors/messages/gossip_status.hpp"
 #include "actors/runtime/loop.hpp"
 #include "protocol/gossip/core.hpp"
 #include "protocol/gossip/isolation.hpp"
@@ -42,8 +43,8 @@ struct gossip_prober_parts {
   /// The keys come from the servers, and members cannot change or read them.
   bool has_managed_keys = false;
   server_roles roles;
-  /// Receives the result of `isolation`. Null on servers.
-  std::shared_ptr<std::atomic<instant>> cut_off_at;
+  /// Learns whether this member is cut off or refused. Null in the WAN pool.
+  std::shared_ptr<gossip_status> published;
 };
 
 /// State of one prober.

@@ -128,10 +128,10 @@ void note_stream_result(gossip_prober_state& state,
 
 void report_pool_health(gossip_prober_state& state) {
   const auto probe = state.core->take_probe_result();
-  if (state.cut_off_at) {
+  if (state.published) {
     if (probe)
       judge_isolation(state, *probe);
-    *state.cut_off_at = state.isolation.cut_off_at();
+    state.published->cut_off_at = state.isolation.cut_off_at();
   }
   if (probe && state.pool == lan_pool &&
       probe->round_trip.value_or(span::max()) > health::slow_round_trip)

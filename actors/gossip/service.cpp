@@ -442,8 +442,7 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   core.readers->enrollment.servers.store(
       std::make_shared<const std::vector<std::string>>(saved_servers_));
   made_->roles = make_server_roles(config, core.readers);
-  if (!config.server)
-    made_->cut_off_at = {core.readers, &core.readers->gossip.cut_off_at};
+  made_->published = {core.readers, &core.readers->gossip};
   made_->metrics = metrics_of(*parts);
   parts->prober = lan =
       io::spawn_main(system, &on, gossip_prober, std::move(made_));

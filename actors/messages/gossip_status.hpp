@@ -75,6 +75,8 @@ public:
   mutable std::atomic<std::size_t> lan_members{1};
   /// The LAN prober publishes the result of `gossip::isolation`.
   std::atomic<instant> cut_off_at{instant::max()};
+  /// The pool has rejected this agent's name or ID, as that of a cloned host.
+  std::atomic<bool> is_refused{false};
 
 private:
   shared_cell<std::vector<std::string>> datacenters_{

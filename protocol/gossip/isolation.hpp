@@ -1,7 +1,8 @@
 #pragma once
 
-// Tells a client agent that is cut off from one whose servers are down. In
-// doubt it is not cut off: all agents would make the same mistake at once.
+// Tells an agent that is cut off from one whose servers, or fellow servers, are
+// down. In doubt it is not cut off: all agents would make the same mistake at
+// once.
 
 #include "protocol/base/time.hpp"
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Client agents that have lost their servers although those still run."""
 
+import shutil
 import signal
 import time
 
@@ -84,6 +85,60 @@ def cut_off(binary, home):
     check_defers()
     ip("link set pod3 master pods")
     until("a saved answer beside other clients", lambda: remote() == 0, 60)
+
+
+@test("a cut-off server defers, and the last survivor answers", extended=True)
+def cut_off_server(binary, home):
+    def start(number, *flags):
+        pod = Pod(number)
+        flags += (f"-node=n{number}", "-retry-join=10.99.0.12")
+        config = FAST | {"addresses": {"dns": "0.0.0.0"}, "retry_interval": "1s"}
+        node = NetworkNode(
+            pod, binary, *flags, config=config, data_dir=home / str(number)
+        )
+        node.address = pod.address
+        return node.launch()
+
+    servers = [start(n, "-server", "-bootstrap-expect=3") for n in (12, 13, 14)]
+    last, client = servers[-1], start(15)
+    remote = attach(Pod(16), last.network, "eth1", "10.96.0")
+    with last.network.entered():
+        ip("address add 10.96.0.1/24 dev eth1")
+
+    def until_connected():
+        until("a leader", lambda: last.is_ready() and client.is_ready(), 60)
+        until("all", lambda: last.cli("members").out.count("alive") == 4, 60)
+        until("an answer", lambda: remote() == 0, 60)
+
+    until_connected()
+    ip("link set pod14 nomaster")
+    until("a failure for another host", lambda: remote() == SERVFAIL, 60)
+    equal(last.dns(NAME).code, 0, "its own host")
+    ip("link set pod14 master pods")
+    until_connected()
+    ip("link set pod12 nomaster", "link set pod13 nomaster")
+    until("an outage", lambda: last.cli("members").out.count("failed") == 2, 60)
+    equal(remote(), 0, "the last survivor")
+
+
+@test("a cloned host that its cluster refuses gives no saved answers")
+def clone(binary, home):
+    server = Node(binary, "-node=s").start()
+    join = f"-retry-join={server.address}"
+    original = Node(binary, "-node=a", join, data_dir=home / "a").start()
+    until("an answer", lambda: original.dns(NAME).code == 0)
+    original.define("stay", {"leave_on_terminate": False})
+    original.restart()
+    until("an answer", lambda: original.dns(NAME).code == 0)
+    original.stop()
+    shutil.copytree(home / "a", home / "b")
+    original.start()
+    copy = Node(binary, "-node=b", join, data_dir=home / "b").launch()
+    copy.until_log("conflicting node ID")
+    copy.until_log("no server responds")
+    stale = copy.http("GET", "/v1/health/service/consul?stale", seconds=30)
+    equal(stale.status, 500)
+    equal(copy.dns(NAME).code, SERVFAIL)
 
 
 @test("an agent that finds its first server logs no end of an outage")

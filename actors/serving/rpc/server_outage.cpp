@@ -181,6 +181,7 @@ bool has_copy(const server_client_state& state,
   return job.plan.copy != request_plan::copy_state::none &&
          (!job.plan.may_be_stale || state.outage.suspends_syncs ||
           state.selector.level() == service_level::none) &&
+         !state.readers->gossip.is_refused &&
          std::ranges::none_of(state.servers, refuses);
 }
 
