@@ -28,7 +28,8 @@ mutated_sources = {
     'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
     'actors/serving/rpc/hashed_tokens.cpp',
     'actors/serving/store/grant_table.cpp', 'protocol/agent/resuming.cpp',
-    'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp'],
+    'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp',
+    'storage/state/restore/generation.cpp'],
 }
 mutant_libs = [raft_mutants_lib]
 foreach kind, paths : mutated_sources
@@ -36,7 +37,7 @@ foreach kind, paths : mutated_sources
   copies = []
   foreach path : paths
     originals += files('../../..' / path)
-    copies += 'planted_' + fs.name(path)
+    copies += 'planted_' + kind + '_' + fs.name(path)
   endforeach
   planted = custom_target(kind + '_mutants', input: [kind + '.diff', originals],
     output: [kind + '_names.cpp'] + copies,
