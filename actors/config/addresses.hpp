@@ -20,6 +20,7 @@ namespace praetor::actors {
 enum class interface_rank : std::uint8_t {
   advertised, // by the agent's last run
   ordinary,
+  loopback, // WSL 2 and load balancers put addresses there that are not ours
   container_bridge,
   excluded, // a container bridge on a host that has another network
 };

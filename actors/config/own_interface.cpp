@@ -45,6 +45,8 @@ void rank_interfaces(std::vector<interface_address>& interfaces,
   for (auto& address : interfaces)
     if (address.interface == last_used)
       address.rank = advertised;
+    else if ((address.flags & IFF_LOOPBACK) != 0)
+      address.rank = loopback;
     else if (is_container_bridge(address))
       address.rank = last_used.empty() ? container_bridge : excluded;
 }

@@ -65,14 +65,20 @@ bool would_override(const std::string& flag, const config_draft& configured) {
 
 } // namespace
 
+result<config_draft>
+read_given_settings(const std::vector<std::string>& flags) {
+  auto parsed = parse_agent_flags(flags);
+  if (!parsed)
+    return parsed.failure();
+  add_container_settings(*parsed, [](const std::string& name) {
+    return environment_variable(name.c_str());
+  });
+  return read_sources(*parsed);
+}
+
 result<std::vector<std::string>>
 with_saved_flags(const std::vector<std::string>& flags) {
-  auto parsed = parse_agent_flags(flags);
-  if (parsed)
-    add_container_settings(*parsed, [](const std::string& name) {
-      return environment_variable(name.c_str());
-    });
-  auto configured = parsed ? read_sources(*parsed) : parsed.failure();
+  auto configured = read_given_settings(flags);
   if (!configured || configured->config.data_dir.empty())
     return flags; // loading the configuration reports the cause
   auto saved = load_saved_flags(configured->config.data_dir);

@@ -2,6 +2,9 @@
 
 #include "actors/base/spare_blocks.hpp"
 #include "actors/config/identity_files.hpp"
+#include "actors/config/template.hpp"
+#include "actors/host/background_join.hpp"
+#include "actors/host/own_address.hpp"
 #include "actors/host/saved_flags.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit_setup.hpp"
@@ -20,17 +23,41 @@
 namespace praetor::actors {
 namespace {
 
-/// Completes `flags`, and returns the configuration of the enrolled agent.
-result<agent_config> enroll_in_foreground(const http::cli::host_setup& setup,
-                                          std::vector<std::string>& flags) {
+// Returns nothing if an address is configured, or the agent finds the right one
+// by itself. An enrolled host keeps the address that it has.
+result<std::vector<std::string>>
+choose_address_flags(const http::cli::host_setup& setup,
+                     const std::vector<std::string>& flags) {
+  const std::vector<std::string> none;
+  const auto given = read_given_settings(flags);
+  const auto config = load_setup_config(flags);
+  if (!given ||
+      (!config && config.failure().cause != error_cause::no_private_address))
+    return none;
+  const bool is_enrolled =
+      load_host_identity(given->config.data_dir).has_value();
+  if (config && (is_enrolled || !is_any_address(given->addresses.bind) ||
+                 !given->addresses.advertise.empty()))
+    return none;
+  auto chooser = setup;
+  if (is_enrolled) // it must start without its servers
+    chooser.timeout = span(1);
+  auto bind = choose_bind_address(chooser);
+  if (!bind && is_enrolled)
+    bind = choose_bind_address({});
+  if (!bind)
+    return bind.failure();
+  if (auto address = expand_template(*bind, read_interfaces());
+      config && address && *address == config->addresses.advertise)
+    return none;
+  return std::vector{"-bind=" + *bind};
+}
+
+/// Returns the configuration of the enrolled agent.
+result<agent_config>
+enroll_in_foreground(const http::cli::host_setup& setup,
+                     const std::vector<std::string>& flags) {
   auto config = load_setup_config(flags);
-  if (!config && config.failure().cause == error_cause::no_private_address) {
-    auto bind = choose_bind_flag(setup);
-    if (!bind)
-      return bind.failure();
-    flags.insert(flags.begin(), *bind);
-    config = load_setup_config(flags);
-  }
   if (!config)
     return config;
   auto data = inspect_host_data(setup, *config);
@@ -103,6 +130,10 @@ int run_in_foreground(const http::cli::host_setup& setup,
   auto flags = *std::move(remembered);
   if (sets_up_server(setup))
     flags.insert(flags.begin(), "-server");
+  auto chosen = choose_address_flags(setup, flags);
+  if (!chosen)
+    return report_setup(setup, chosen.failure());
+  flags.insert(flags.begin(), chosen->begin(), chosen->end());
   auto config = enroll_in_foreground(setup, flags);
   if (!config && config.failure().code == errc::timed_out &&
       !setup.retry_command.empty())
@@ -110,7 +141,9 @@ int run_in_foreground(const http::cli::host_setup& setup,
   if (!config)
     return report_setup(setup, config.failure());
   // A full disk must not prevent the start.
-  if (auto ok = save_flags(config->data_dir, setup.agent_flags); !ok)
+  chosen->insert(chosen->end(), setup.agent_flags.begin(),
+                 setup.agent_flags.end());
+  if (auto ok = save_flags(config->data_dir, *chosen); !ok)
     std::cerr << "Warning: failed to save the flags: " << ok.failure().text
               << '\n';
   warn_of_weak_settings(*config);
@@ -134,6 +167,9 @@ int set_up_host(const http::cli::host_setup& setup,
   // Secret files have private modes, but their owner must keep its access.
   ::umask(::umask(0) & (S_IRWXG | S_IRWXO));
   ::unsetenv("PRAETOR_JOIN_TOKEN"); // script checks would inherit it
+  if (setup.may_join_in_background)
+    if (auto code = join_in_background(setup))
+      return *code;
   if (!setup.is_foreground)
     return set_up_unit(setup);
   const int code = run_in_foreground(setup, run_agent);

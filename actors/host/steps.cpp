@@ -5,46 +5,19 @@
 #include "actors/base/log_queue.hpp"
 #include "actors/config/identity_files.hpp"
 #include "actors/config/local_api.hpp"
-#include "actors/config/template.hpp"
 #include "actors/net/sockets.hpp"
 #include "actors/node/enroll.hpp"
 #include "http/records/operator/backup_cipher.hpp"
 #include "protocol/base/public_text.hpp"
-#include "protocol/health/wording.hpp"
 #include "storage/disk/posix_disk.hpp"
 
-#include <array>
 #include <iostream>
-#include <netdb.h>
 #include <sstream>
 #include <sys/stat.h>
 #include <unistd.h>
 
 namespace praetor::actors {
 namespace {
-
-// Connecting a UDP socket selects a route, and sends nothing.
-std::string source_address_for(const std::string& server) {
-  auto parts = health::split_host_port(server);
-  addrinfo hints{};
-  hints.ai_flags = AI_NUMERICHOST;
-  hints.ai_socktype = SOCK_DGRAM;
-  addrinfo* target = nullptr;
-  if (::getaddrinfo((parts ? parts->host : server).c_str(), "8300", &hints,
-                    &target) != 0)
-    return {};
-  std::array<char, NI_MAXHOST> text{};
-  const int socket = ::socket(target->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  if (socket >= 0) {
-    if (::connect(socket, target->ai_addr, target->ai_addrlen) == 0 &&
-        ::getsockname(socket, target->ai_addr, &target->ai_addrlen) == 0)
-      ::getnameinfo(target->ai_addr, target->ai_addrlen, text.data(),
-                    text.size(), nullptr, 0, NI_NUMERICHOST);
-    ::close(socket);
-  }
-  ::freeaddrinfo(target);
-  return text.data();
-}
 
 status obtain_identity(const http::cli::host_setup& setup,
                        const agent_config& config, agent_events& events) {
@@ -73,20 +46,6 @@ result<agent_config> load_setup_config(std::vector<std::string> flags) {
   flags.emplace_back("-hcl=enrollment { enabled = false }");
   std::ostringstream usage;
   return load_config(flags, usage);
-}
-
-result<std::string> choose_bind_flag(const http::cli::host_setup& setup) {
-  const std::string first_private = "{{ GetPrivateIP }}";
-  auto expanded = expand_template(first_private, read_interfaces());
-  auto private_address = expanded ? *expanded : "";
-  // The template is preferred because it follows a change of the address.
-  if (setup.token)
-    for (const auto& server : setup.token->addresses)
-      if (auto source = source_address_for(server); !source.empty())
-        return "-bind=" + (source == private_address ? first_private : source);
-  if (private_address.empty())
-    return bad_input("this host has no private address; pass -bind=ADDRESS");
-  return "-bind=" + first_private;
 }
 
 bool sets_up_server(const http::cli::host_setup& setup) {

@@ -9,10 +9,6 @@ namespace praetor::actors {
 /// Loads the agent's configuration, also if the host is not enrolled yet.
 result<agent_config> load_setup_config(std::vector<std::string> flags);
 
-/// A -bind flag for the address from which this host reaches the token's
-/// servers, or else for its first private address.
-result<std::string> choose_bind_flag(const http::cli::host_setup& setup);
-
 bool sets_up_server(const http::cli::host_setup& setup);
 bool has_damaged_token(const http::cli::host_setup& setup);
 

@@ -118,7 +118,9 @@ result<agent_unit> open_agent_unit() {
   if (lock < 0)
     return unit_system_error("open " + unit->config_dir);
   if (::flock(lock, LOCK_EX | LOCK_NB) != 0)
-    return fail(errc::conflict, "another command is setting up this host");
+    return fail(errc::conflict, "another command is setting up this host; if "
+                                "that is a join of the boot, "
+                                "end it with: systemctl stop praetor-join");
   return unit;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/config/identity_settings.hpp"
 #include "actors/config/local_api.hpp"
 #include "actors/host/failed_join.hpp"
+#include "actors/host/own_address.hpp"
 #include "actors/host/steps.hpp"
 #include "actors/host/unit.hpp"
 #include "http/cli/systemd.hpp"
@@ -68,10 +69,10 @@ status plan_new_host(const http::cli::host_setup& setup, bool has_bind_flag,
   std::vector<std::string> flags{is_server ? "-server" : "-server=false",
                                  "-bootstrap-expect=0"};
   if (!has_bind_flag && plan.config.addresses.bind == "127.0.0.1") {
-    auto bind = choose_bind_flag(setup);
+    auto bind = choose_bind_address(setup);
     if (!bind)
       return bind.failure();
-    flags.push_back(*bind);
+    flags.push_back("-bind=" + *bind);
   }
   flags.insert(flags.end(), setup.agent_flags.begin(), setup.agent_flags.end());
   auto config = load_unit_config(plan.unit, flags);

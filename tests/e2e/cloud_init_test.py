@@ -81,10 +81,10 @@ class Instance(Machine):
             enter(self.process, "ip", *command.split(), only="--net").ok()
 
     def has_joined(self):
-        state = self.run("systemctl show -P SubState boot").out
-        if state == "failed\n":
-            raise AssertionError(self.run("journalctl -u boot -u praetor").out)
-        return state == "exited\n"
+        states = self.run("systemctl show -P SubState boot praetor-join").out
+        if "failed" in states:
+            raise AssertionError(self.run("journalctl -u 'praetor*'").out)
+        return states.split() == ["exited", "dead"]
 
     def terminate(self, loses_power):
         if loses_power:

@@ -105,12 +105,13 @@ def first_start(binary):
             retry_interval = "1s"
             snapshot { path = "/var/backups/praetor" }' >my-cluster.hcl""").ok()
         commands = documented_commands("reference/platforms.md")
-        install(machine, commands[:2])
+        install(machine, commands[:1])
         equal(machine.run("ls -A /var/lib/praetor").ok().out, "", "the data")
+        equal(machine.run("systemctl is-enabled praetor").out, "disabled\n")
         machine.run("systemd-run praetor agent -server -bootstrap-expect=2 "
                     "-node=peer -bind=127.0.0.2 -client=127.0.0.2 "
                     "-data-dir=/root/peer").ok()
-        install(machine, commands[2:])
+        install(machine, commands[1:])
         until("both servers vote", lambda: machine.run(
             "praetor operator raft list-peers").out.count("true") == 2)
 
@@ -215,6 +216,30 @@ def secure_cluster(binary):
         machine.run("apt install ./build/newer.deb").ok()
         until("a write after an upgrade", lambda: machine.run(
             "praetor kv put color green").code == 0)
+
+
+@test("a script's join lets the boot go on, and a unit keeps trying")
+def boot(binary):
+    with Machine(system(binary)) as machine:
+        machine.run("apt-get install -y ./build/praetor_*.deb && "
+                    "praetor cluster token generate -servers=1 "
+                    "-address=127.0.0.2").ok()
+        join = "PRAETOR_JOIN_TOKEN=$(cat client.token) praetor cluster join"
+        mistake = machine.run(f"{join} -bind=nowhere")
+        equal(mistake.code, 1)
+        contains(mistake.err, "nowhere")
+        contains(machine.run(f"{join} -node=web").ok().err, "keeps trying")
+        shown = machine.run("systemctl show praetor-join; ls -l /run/*.token")
+        check("praetor1_" not in shown.out, "others can read the token")
+        contains(shown.out, "-rw-------")
+        machine.run("systemd-run praetor cluster join -foreground -node=peer "
+                    "-token-file=/root/server.token -bind=127.0.0.2 "
+                    "-client=127.0.0.2 -data-dir=/root/peer").ok()
+        until("the join", lambda: "web is now a client" in machine.run(
+            "journalctl -u praetor-join").out, 60)
+        until("no token", lambda: machine.run("ls /run/*.token").code != 0)
+        machine.run(f"{join} -node=web").ok()
+        machine.run("systemctl is-active praetor").ok()
 
 
 @test("a machine with global DNS servers keeps them, and is told")

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <thread>
+#include <unistd.h>
 
 namespace praetor::http::cli {
 namespace {
@@ -99,7 +100,9 @@ int cluster_join(call& c) {
   c.flags.duration("timeout", timeout,
                    "How long to retry while no server answers; 0 means "
                    "forever. Defaults to 2m, or to 0 with -foreground or a "
-                   "token from cluster token generate.");
+                   "token from cluster token generate. With such a token and "
+                   "without this flag, a script waits for 10s, and the unit "
+                   "praetor-join continues.");
   std::string source;
   if (auto code = parse_around_argument(c, source))
     return *code;
@@ -109,11 +112,14 @@ int cluster_join(call& c) {
     return c.misuse("-timeout must not be negative");
   setup.token =
       find_join_token(token_file.empty() ? source : "@" + token_file, c.to.in);
+  const bool is_generated =
+      setup.token && model::is_generated_secret(setup.token->secret);
   if (timeout != span::max())
     setup.timeout = timeout;
-  else if (!setup.is_foreground &&
-           !(setup.token && model::is_generated_secret(setup.token->secret)))
+  else if (!setup.is_foreground && !is_generated)
     setup.timeout = unit_join_timeout;
+  else if (!setup.is_foreground)
+    setup.may_join_in_background = ::isatty(STDERR_FILENO) != 1;
   return run_host_setup(c, setup);
 }
 

@@ -13,6 +13,8 @@ struct host_setup {
   std::vector<std::string> agent_flags; // each "-name=value"
   span certificate_ttl = model::host_certificate_ttl_default;
   span timeout{}; // of joining; 0: none
+  /// A script, as of cloud-init, must not wait without a limit.
+  bool may_join_in_background = false;
   /// `errc::not_found` without a token, which an enrolled host does not need.
   result<model::join_token> token = fail(errc::not_found, "no join token");
   /// Runs with the agent's flags after a join in the foreground.
