@@ -12,6 +12,7 @@
 #include "actors/base/version.hpp"
 #include "actors/config/advertised_ports.hpp"
 #include "actors/config/config.hpp"
+#include "actors/config/definitions.hpp"
 #include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
 #include "actors/host/setup.hpp"
@@ -459,5 +460,6 @@ int main(int argc, char** argv) {
            return praetor::actors::agent_command(flags, self);
          });
        },
-       praetor::actors::host_move::execute});
+       praetor::actors::host_move::execute,
+       praetor::actors::check_service_settings});
 }

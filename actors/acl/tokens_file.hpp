@@ -8,18 +8,22 @@
 
 namespace praetor::actors {
 
-/// Those of the configuration, and in their place those that were kept.
+/// Those of the configuration, and in their place those that were kept, unless
+/// their setting has got another value since.
 own_tokens first_tokens(const agent_config& config);
 
 /// Durably saves a token that was set through the API, if persistence is on.
 status persist_token(const agent_config& config, std::string own_tokens::*slot,
                      const std::string& secret);
 
-/// Replaces the tokens whose setting has changed, unless a persisted token
-/// overrides the setting. Other tokens that were set through the API remain.
+/// Deletes the persisted tokens that a changed setting has replaced, so that
+/// they do not return with the former setting.
+void drop_replaced_tokens(const agent_config& config);
+
+/// Replaces the tokens whose setting has changed. A persisted token outlasts
+/// the removal of its setting.
 own_tokens reload_tokens(own_tokens active, const agent_config& previous,
-                         const agent_config& current,
-                         std::vector<std::string>& overridden);
+                         const agent_config& current);
 
 /// Reads the index that an operator has written into `acl-bootstrap-reset`, to
 /// get a first token once more; 0: none. The file goes when it is the right

@@ -190,7 +190,7 @@ void answer_reload(agent_state& state, std::uint64_t ticket);
 
 /// Applies `docker.register`, once the saved services are restored. `on_change`
 /// must follow.
-void follow_containers(agent_ptr self);
+void follow_containers(agent_ptr self, bool has_rebooted);
 /// Leaves the services registered.
 void stop_following_containers(agent_ptr self);
 
@@ -275,8 +275,7 @@ agent_reply set_token(agent_ptr self, const http::agent::set_token& asked);
 agent::tokens tokens_of(const agent_context& context);
 
 /// Applies the tokens and bootstrap entries of a reloaded configuration, once.
-/// Returns the types of the changed tokens that a persisted token overrides.
-std::vector<std::string> apply_reloaded_config(agent_ptr self);
+void apply_reloaded_config(agent_ptr self);
 
 // -- defaults.cpp: central service configuration -----------------------------
 

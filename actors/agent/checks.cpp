@@ -133,26 +133,30 @@ void on_report(agent_ptr self, const check_report& news) {
     log::write(news.status == model::check_status::passing ? log::level::info
                                                            : log::level::warn,
                "agent: Check is now {}: check={}", news.status, news.id);
-  self->state.core.on_status(news.id, news.status, news.output);
+  self->state.core.on_status(news.id, news.status, news.output, 0,
+                             news.is_unconfirmed);
   carry_out(self);
 }
 
 namespace {
 
-// The token that has registered a check is the best sign of whose it is.
-std::optional<http::agent::request>
-choose_removed_check(const model::local_state& local,
-                     const http::agent_action& action, const std::string& id) {
-  std::optional<http::agent::request> first;
-  for (const auto* check : checks_declared_as(local, id)) {
-    http::agent::request removal =
-        http::agent::deregister_check{check->record.id};
-    if (action.who && refuse(*action.who, removal, local))
+// The token that has registered a check is the best sign of whose it is. Among
+// those of one token, the check that has the ID comes first.
+template <class Request>
+const model::local_check* choose_check(const model::local_state& local,
+                                       const http::agent_action& action,
+                                       Request call) {
+  const model::local_check* first = nullptr;
+  for (const auto* check : checks_declared_as(local, std::string(call.id))) {
+    call.id = check->record.id;
+    if ((std::is_same_v<Request, http::agent::update_check> &&
+         check->definition.kind() != "ttl") ||
+        (action.who && refuse(*action.who, call, local)))
       continue;
     if (check->definition.open().token == action.token)
-      return removal;
-    if (!first)
-      first = std::move(removal);
+      return check;
+    if (first == nullptr)
+      first = check;
   }
   return first;
 }
@@ -165,26 +169,32 @@ resolve_shared_check(agent_ptr self, const http::agent_action& action) {
   if (local.copied_checks.empty())
     return std::nullopt;
   if (const auto* removal =
-          std::get_if<http::agent::deregister_check>(&action.request))
-    return choose_removed_check(local, action, removal->id);
+          std::get_if<http::agent::deregister_check>(&action.request)) {
+    const auto* chosen = choose_check(local, action, *removal);
+    if (chosen == nullptr)
+      return std::nullopt;
+    return http::agent::deregister_check{chosen->record.id};
+  }
   const auto* report = std::get_if<http::agent::update_check>(&action.request);
   if (report == nullptr || model::declared_check_id(report->id) != report->id)
     return std::nullopt;
-  std::optional<http::agent::request> first;
-  for (const auto* check : checks_declared_as(local, report->id)) {
+  const auto* chosen = choose_check(local, action, *report);
+  if (chosen == nullptr)
+    return std::nullopt;
+  auto addressed_to = [&](const model::local_check& check) {
     auto copy = action;
-    std::get<http::agent::update_check>(copy.request).id = check->record.id;
-    if (check->definition.kind() != "ttl" ||
-        (action.who && refuse(*action.who, copy.request, local)))
-      continue;
-    if (!first)
-      first = copy.request;
-    else // only the removal of the check, or a stop, can make this fail
+    std::get<http::agent::update_check>(copy.request).id = check.record.id;
+    return copy;
+  };
+  // A report speaks for one instance. Only the removal of a check, or a stop,
+  // can make these requests fail.
+  for (const auto* check : checks_declared_as(local, report->id))
+    if (check != chosen && check->definition.kind() == "ttl" &&
+        check->record.service_id == chosen->record.service_id)
       request(self, caf::actor_cast<agent_actor>(self->ctrl()), at::call::value,
-              std::move(copy))
+              addressed_to(*check))
           .then([](const http::rendered_ptr&) {}, [](caf::error&) {});
-  }
-  return first;
+  return addressed_to(*chosen).request;
 }
 
 } // namespace praetor::actors

@@ -177,10 +177,10 @@ void on_result(health_checker_ptr self, std::uint32_t number,
   const auto news = state.schedule.on_result(check, found, now);
   if (news || was_recheck)
     self->send(state.means->agent, at::report::value,
-               check_report{state.definition->open().id, check.status(),
-                            check.output(),
-                            (now - state.schedule.started_at()).count(),
-                            health::is_refused(found), !news});
+               check_report{
+                   state.definition->open().id, check.status(), check.output(),
+                   (now - state.schedule.started_at()).count(),
+                   health::is_refused(found), !news, check.is_unconfirmed()});
   if (check.rules().deregister_after > span{})
     arm_deadline(self);
   plan_probe(self);

@@ -11,18 +11,16 @@
 
 namespace praetor::actors {
 
-std::vector<std::string> apply_reloaded_config(agent_ptr self) {
+void apply_reloaded_config(agent_ptr self) {
   auto& context = *self->state.context;
   auto current = context.current_config();
   auto previous = std::exchange(self->state.applied_config, current);
   if (previous == current)
-    return {};
-  std::vector<std::string> overridden;
+    return;
   context.tokens->set(
-      reload_tokens(*context.tokens->now(), *previous, *current, overridden));
+      reload_tokens(*context.tokens->now(), *previous, *current));
   self->state.core.set_tokens(tokens_of(context));
   bootstrap_mesh(self, context);
-  return overridden;
 }
 
 void retire(agent_ptr self, const std::string& service) {
@@ -126,7 +124,7 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   state.core.restore(wanted.kept, {check_fault, http::stored_proxy_fault},
                      state.context->wall_ms());
   state.memory.update_all();
-  follow_containers(self);
+  follow_containers(self, wanted.kept.has_rebooted);
   state.has_compared_files = false;
   state.core.compare();
   on_change(self);

@@ -69,6 +69,13 @@ bool has_run_recently(const std::string& data_dir, const host_uptime& now,
          max_age;
 }
 
+// A power failure may have lost the file.
+bool has_rebooted(const std::string& data_dir, const host_uptime& now) {
+  std::string boot_id;
+  std::ifstream(data_dir + run_marker_name) >> boot_id;
+  return !now.boot_id.empty() && boot_id != now.boot_id;
+}
+
 bool has_saved_results(const std::string& data_dir) {
   std::ifstream marker(data_dir + run_marker_name);
   std::string line;

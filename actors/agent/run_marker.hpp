@@ -27,6 +27,9 @@ status write_run_marker(const std::string& data_dir, const host_uptime& now);
 bool has_run_recently(const std::string& data_dir, const host_uptime& now,
                       span max_age);
 
+/// Call this before the agent writes to the directory, too.
+bool has_rebooted(const std::string& data_dir, const host_uptime& now);
+
 /// False after a rollback to a release that leaves the saved results outdated.
 bool has_saved_results(const std::string& data_dir);
 

@@ -49,7 +49,7 @@ agent_reply set_token(agent_ptr self, const http::agent::set_token& asked) {
   self->state.core.set_tokens(tokens_of(context));
   log::info("agent: Updated agent's ACL token");
   auto done = answer_later(self);
-  auto kept = persist_token(context.config(), slot, asked.secret);
+  auto kept = persist_token(*context.current_config(), slot, asked.secret);
   done.deliver(kept ? http::empty_reply(200)
                     : http::error_reply(500, kept.failure().text));
   // What was refused before may be allowed now.

@@ -132,12 +132,10 @@ agent_reply reload_files(agent_ptr self) {
     return answer_now(self,
                       http::error_reply(500, needs_restart.failure().text));
   auto response = std::make_shared<http::rendered>(*http::empty_reply(200));
-  auto report = [&](const char* header, const std::vector<std::string>& names) {
-    if (!names.empty())
-      response->headers.push_back({header, join_with(names, ", ")});
-  };
-  report("X-Praetor-Restart-Required", *needs_restart);
-  report("X-Praetor-Overridden-Tokens", apply_reloaded_config(self));
+  if (!needs_restart->empty())
+    response->headers.push_back(
+        {"X-Praetor-Restart-Required", join_with(*needs_restart, ", ")});
+  apply_reloaded_config(self);
   auto promise = answer_later(self);
   // The new definitions are in this actor's mailbox, so queue up behind them.
   request(self, caf::actor_cast<agent_actor>(self->ctrl()), at::call::value,

@@ -249,7 +249,7 @@ struct acl_settings {
   std::string default_policy = "allow";     // as Consul
   std::string down_policy = "extend-cache"; // known tokens keep working
   bool enable_key_list_policy = false;
-  bool enable_token_persistence = false;
+  bool enable_token_persistence = true;
   bool open_discovery = false;
   bool enable_token_replication = false; // as Consul: the primary is asked
   span token_ttl = 30s;                  // how long a revoked token may linger

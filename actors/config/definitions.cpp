@@ -1,5 +1,6 @@
 #include "actors/config/definitions.hpp"
 
+#include "actors/config/draft.hpp"
 #include "http/records/definitions/definition_fields.hpp"
 #include "http/records/definitions/definition_translator.hpp"
 #include "protocol/base/ascii.hpp"
@@ -182,6 +183,14 @@ void read_check(section_reader& in, model::check_definition& out) {
 void read_service(section_reader& in, model::service_definition& out) {
   read_schema_fields(in, schema::service_fields(out));
   http::settle_port(out.service);
+}
+
+status check_service_settings(const boost::json::object& settings) {
+  config_draft draft;
+  if (auto ok = read_settings(settings, draft); !ok)
+    return ok;
+  return draft.bad_values.empty() ? status()
+                                  : bad_input(list_errors(draft.bad_values));
 }
 
 } // namespace praetor::actors

@@ -6,6 +6,7 @@
 // does for the API.
 
 #include "actors/config/reader.hpp"
+#include "protocol/base/result.hpp"
 #include "protocol/model/definition.hpp"
 
 namespace praetor::actors {
@@ -17,5 +18,8 @@ inline constexpr std::size_t definitions_max = 65536;
 void read_check(section_reader& in, model::check_definition& out);
 
 void read_service(section_reader& in, model::service_definition& out);
+
+/// Fails if an agent would reject the keys `service` and `services` of a file.
+status check_service_settings(const boost::json::object& settings);
 
 } // namespace praetor::actors

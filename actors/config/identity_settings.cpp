@@ -20,10 +20,10 @@ void add_inherited_settings(const agent_config& server, model::host_role role,
   settings["enrollment.https"] = enabled.https;
   settings["enrollment.grpc"] = enabled.grpc;
   settings["enrollment.metrics"] = enabled.metrics;
+  // A host that still runs 0.6.0 has this setting only from here.
+  settings["outage.serve_default_reads"] = true;
   if (server.acl.open_discovery)
     settings["acl.open_discovery"] = true;
-  if (server.outage.serve_default_reads)
-    settings["outage.serve_default_reads"] = true;
   // One scrape configuration must fit all hosts.
   if ((enabled.https || enabled.metrics) && server.ports.https > 0 &&
       server.ports.https != enrolled_https_port)
@@ -80,8 +80,10 @@ result<boost::json::object> host_defaults(const model::host_identity& identity,
   };
   set("domain", http::text_at(received, "domain"));
   inherit({"enrollment.https", "enrollment.grpc", "enrollment.metrics",
-           "ports.https", "outage.serve_default_reads", "acl.open_discovery"});
+           "ports.https", "acl.open_discovery"});
   set("enrollment.enabled", true);
+  set("leave_on_terminate", false);
+  set("outage.serve_default_reads", true);
   set("tls.internal_rpc.verify_incoming", true);
   set("tls.internal_rpc.verify_server_hostname", true);
   set("acl.tokens.dns", host.dns_token.secret);

@@ -80,7 +80,8 @@ constexpr setting node_table[] = {
           "the copy in its data directory."),
     FIXED("outage.serve_default_reads", config.outage.serve_default_reads,
           "While there is no leader, the agent answers health and catalog "
-          "reads in the default consistency mode as if they were stale reads."),
+          "reads in the default consistency mode as if they were stale reads. "
+          "Defaults to true on enrolled hosts."),
     FIXED("outage.save_key_values", config.outage.save_key_values,
           "Includes responses from the KV store in those that a client agent "
           "saves in its data directory."),
@@ -263,7 +264,7 @@ constexpr setting node_table[] = {
         "Rejoins the cluster at startup even if the agent left it gracefully."),
     FIXED("leave_on_terminate", leave_on_terminate,
           "Leaves the cluster gracefully on SIGTERM. Defaults to true on "
-          "clients and false on servers."),
+          "clients that are not enrolled, and otherwise to false."),
     FIXED("skip_leave_on_interrupt", skip_leave_on_interrupt,
           "Exits on SIGINT without leaving the cluster. Defaults to true on "
           "servers and false on clients."),

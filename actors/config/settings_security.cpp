@@ -48,7 +48,8 @@ constexpr setting security_table[] = {
           "need it too. Joining hosts inherit it."),
     FIXED("acl.enable_token_persistence", config.acl.enable_token_persistence,
           "Saves agent tokens that are set through the API in the data "
-          "directory, so that they survive a restart."),
+          "directory, so that they survive a restart. A changed setting "
+          "replaces a saved token."),
     FIXED("acl.enable_token_replication", config.acl.enable_token_replication,
           "Replicates ACL tokens, policies and roles from the primary "
           "datacenter."),

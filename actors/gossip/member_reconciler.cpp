@@ -46,6 +46,7 @@ storage::member_view view_of(const member_reconciler_state& state,
   made.address = one.at.host;
   made.datacenter = state.datacenter;
   made.state = presence_of(one.status);
+  made.is_unconfirmed = state.unconfirmed_failures.contains(one.name);
   made.is_server = is_server_of(one, state.datacenter);
   if (!made.is_server)
     return made;
@@ -161,6 +162,15 @@ void reconcile_unlisted(member_reconciler_ptr self) {
       propose(self, command, view.name);
 }
 
+void confirm_failures(member_reconciler_state& state) {
+  std::erase_if(state.unconfirmed_failures, [&](const auto& failure) {
+    const bool is_due = failure.second <= state.time->now();
+    if (is_due)
+      state.dirty.insert(failure.first);
+    return is_due;
+  });
+}
+
 void reconcile_dirty(member_reconciler_ptr self) {
   auto& state = self->state;
   if (!state.leads)
@@ -231,7 +241,8 @@ void drop_failed_removals(member_reconciler_ptr self, const cluster_view& view,
 // The catalogue follows when the members have heard it.
 void make_leave(member_reconciler_ptr self, const std::string& name) {
   auto& state = self->state;
-  if (!state.prober || is_of_other_generation(state, state.members.at(name)))
+  if (!state.prober || state.unconfirmed_failures.contains(name) ||
+      is_of_other_generation(state, state.members.at(name)))
     return;
   log::info("agent.server.autopilot: removing failed server from the gossip "
             "pool: server={}",
@@ -301,6 +312,10 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   known = one;
   if (!state.unlisted.empty() && !is_unenrolled(state, one))
     state.unlisted.erase(model::fold(one.name));
+  state.unconfirmed_failures.erase(one.name);
+  if (state.raft && heard->unconfirmed_for > span{})
+    state.unconfirmed_failures[one.name] =
+        state.time->now() + heard->unconfirmed_for;
   state.claimants.erase(one.name);
   if (is_unconfirmed_server(one) && heard->what != gossip::change::reaped)
     state.claimants[one.name] = one;
@@ -437,6 +452,7 @@ void tick(member_reconciler_ptr self) {
   mark_revoked_members(state);
   review_unenrolled(state);
   reconcile_unlisted(self);
+  confirm_failures(state);
   reconcile_dirty(self);
   review_pruned_servers(state);
   steer(self);

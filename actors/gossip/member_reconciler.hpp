@@ -114,6 +114,8 @@ struct member_reconciler_state : member_reconciler_parts {
   std::set<std::string> unenrolled;
   /// The voters that have run with this log since this server started.
   std::set<node_id> seen_with_own_log;
+  /// When ordinary suspicion would end, by the name of a failed member.
+  std::map<std::string, instant> unconfirmed_failures;
   std::optional<node_id> being_added; // to Raft, by this leader
   server_list servers;                // as last reported
   bool leads = false;

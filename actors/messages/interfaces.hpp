@@ -285,15 +285,18 @@ struct check_report {
   std::string id;
   std::string status;
   std::string output;
-  std::int64_t probe_ns = 0; // how long the probe took
-  bool is_refused = false;   // nothing listens at the target
-  bool is_repeated = false;  // a recheck has changed nothing
+  std::int64_t probe_ns = 0;   // how long the probe took
+  bool is_refused = false;     // nothing listens at the target
+  bool is_repeated = false;    // a recheck has changed nothing
+  bool is_unconfirmed = false; // only early probes have failed
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, check_report& x) {
-  auto& [id, status, output, probe_ns, is_refused, is_repeated] = x;
-  return f(id, status, output, probe_ns, is_refused, is_repeated);
+  auto& [id, status, output, probe_ns, is_refused, is_repeated,
+         is_unconfirmed] = x;
+  return f(id, status, output, probe_ns, is_refused, is_repeated,
+           is_unconfirmed);
 }
 
 /// Services and checks of the configuration files and, at the start, those that

@@ -94,6 +94,7 @@ void node_access::spawn_caller(caf::actor_system& system, io::loop& on) {
 void node_access::spawn(caf::actor_system& system,
                         const std::vector<io::loop_ref>& loops,
                         const agent_config& config, const server& core) {
+  drop_replaced_tokens(config);
   tokens = std::make_shared<token_store>(first_tokens(config));
   if (config.server && loops.front().loop)
     spawn_caller(system, *loops.front().loop);

@@ -82,7 +82,6 @@ identity_result found_cluster(agent_config config, span certificate_ttl,
   request.role = model::host_role::server;
   config.acl.enabled = true;
   config.acl.default_policy = "deny";
-  config.outage.serve_default_reads = true;
   model::host_identity identity;
   identity.trust = make_cluster_trust(*ca, *gossip_key, certificate_ttl);
   identity.host = make_host_record(request, config.datacenter);

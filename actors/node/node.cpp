@@ -304,6 +304,8 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     made->kept.has_run_recently =
         has_run_recently(made->config.data_dir, read_host_uptime(),
                          made->config.checks_policy.status_max_age);
+    made->kept.has_rebooted =
+        has_rebooted(made->config.data_dir, read_host_uptime());
     if (!has_saved_results(made->config.data_dir))
       made->kept.results.reset();
   }

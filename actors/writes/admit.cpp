@@ -3,6 +3,7 @@
 #include "actors/writes/jwt_references.hpp"
 #include "actors/writes/mesh_writes.hpp"
 #include "http/pattern.hpp"
+#include "protocol/health/external/definition.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/command_traits.hpp"
@@ -23,8 +24,9 @@ namespace {
 
 // The feature gate is not among these, because no origin may skip it.
 struct write_checks {
-  bool limits = false;      // request limits, names, budgets and patterns
-  bool acl_records = false; // the rules for new ACL records
+  bool limits = false;         // request limits, names, budgets and patterns
+  bool external_nodes = false; // those with checks stay external
+  bool acl_records = false;    // the rules for new ACL records
   bool jwt_providers = false;
   bool permissive_tls = false;
   bool fence = false;  // rejects early what applying the log would reject
@@ -36,6 +38,7 @@ write_checks checks_for_origin(command_origin origin) {
   switch (origin) {
   case command_origin::api:
     return {.limits = true,
+            .external_nodes = true,
             .acl_records = true,
             .jwt_providers = true,
             .permissive_tls = true,
@@ -93,6 +96,24 @@ status check_command_limits(const model::command& command,
   return ok ? check_patterns(command) : ok;
 }
 
+void keep_nodes_external(model::command& command,
+                         const storage::catalog_table& catalog) {
+  auto keep = [&](model::node& update) {
+    if (const auto stored = catalog.node(update.name);
+        stored && health::external::is_external(*stored) &&
+        !catalog.checks_of_node(update.name).empty())
+      health::external::keep_external_marks(*stored, update);
+  };
+  if (auto* put = std::get_if<model::catalog_register>(&command)) {
+    if (!put->skip_node_update)
+      keep(put->node);
+  } else if (auto* batch = std::get_if<model::transaction>(&command)) {
+    for (auto& step : batch->operations)
+      if (auto* operation = std::get_if<model::node_operation>(&step))
+        keep(operation->node);
+  }
+}
+
 status prepare_acl_record(model::acl_change& change,
                           const write_context& context) {
   if (auto ok = storage::check_host_tokens_remain(context.state, change); !ok)
@@ -135,6 +156,8 @@ status prepare_mesh_command(model::command& command, write_checks checks,
 
 status prepare_command(model::command& command, write_checks checks,
                        const write_context& context) {
+  if (checks.external_nodes)
+    keep_nodes_external(command, context.state.catalog);
   if (checks.limits)
     if (auto ok = check_command_limits(command, context.state); !ok)
       return ok;

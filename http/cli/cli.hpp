@@ -6,6 +6,8 @@
 #include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/result.hpp"
 
+#include <boost/json/fwd.hpp>
+
 #include <functional>
 #include <iosfwd>
 #include <memory>
@@ -108,6 +110,8 @@ struct node_commands {
   std::function<int(const host_setup&)> set_up_host = {};
   /// Executes `migrate host`, and returns the exit code.
   std::function<int(const host_move_options&, call&)> move_host = {};
+  /// Reads the services of a file as an agent does, and returns its objection.
+  std::function<status(const boost::json::object&)> check_services = {};
 };
 
 /// Runs the command that the arguments (without argv[0]) name, and returns

@@ -167,11 +167,6 @@ int reload(call& c) {
   if (auto& keys = done->headers["x-praetor-restart-required"]; !keys.empty())
     c.to.err << "Warning: these changed settings need a restart of the agent: "
              << keys << "\n";
-  if (auto& types = done->headers["x-praetor-overridden-tokens"];
-      !types.empty())
-    c.to.err << "Warning: persisted ACL tokens override these changed tokens: "
-             << types << ". Use '" << c.self.command
-             << " acl set-agent-token' to replace them.\n";
   for (const auto& warning : split_warnings(done->headers["x-praetor-warning"]))
     c.warn(warning);
   return c.say("Configuration reload triggered");

@@ -46,19 +46,26 @@ result<json::object> object_in(std::string_view text) {
   return std::move(parsed->get_object());
 }
 
+json::object service_keys_of(const json::object& settings) {
+  json::object found;
+  for (const auto& member : settings)
+    if (equals_ignoring_case(member.key(), "service") ||
+        equals_ignoring_case(member.key(), "services"))
+      found.insert(member);
+  return found;
+}
+
 result<std::vector<json::value>> read_service_file(const std::string& name,
-                                                   std::ostream& notes) {
+                                                   const service_check& check) {
   auto text = client::read_text(name);
   if (!text)
     return fail(errc::io,
                 "config: Open failed on " + name + ". " + text.failure().text);
   auto parsed = has_ending(name, ".hcl") ? parse_hcl(*text) : object_in(*text);
-  std::vector<std::string> wrong_types;
-  auto found = parsed ? services_in(*parsed, &wrong_types) : parsed.failure();
-  // Not errors, because deregistration ignores most fields.
-  for (const auto& problem : wrong_types)
-    notes << "Warning: " << printable(name) << ": " << printable(problem)
-          << '\n';
+  auto found = parsed ? services_in(*parsed) : parsed.failure();
+  if (found && check)
+    if (auto ok = check(service_keys_of(*parsed)); !ok)
+      found = ok.failure();
   if (!found)
     return bad_input("failed to parse " + name + ": " + found.failure().text);
   return found;
@@ -96,9 +103,7 @@ json::value with_one_list_of_checks(json::value service) {
 
 } // namespace
 
-result<std::vector<json::value>>
-services_in(const json::object& settings,
-            std::vector<std::string>* wrong_types) {
+result<std::vector<json::value>> services_in(const json::object& settings) {
   definition_translator translator;
   std::vector<json::value> out;
   bool has_others = false;
@@ -120,8 +125,6 @@ services_in(const json::object& settings,
                                    equals_ignoring_case(name, "checks"));
     }
   }
-  if (wrong_types != nullptr)
-    *wrong_types = translator.wrong_types();
   if (!translator.errors().empty())
     return definition_errors(translator.errors());
   if (out.empty() && has_others)
@@ -133,14 +136,15 @@ services_in(const json::object& settings,
 }
 
 result<std::vector<json::value>>
-read_service_files(const std::vector<std::string>& paths, std::ostream& notes) {
+read_service_files(const std::vector<std::string>& paths, std::ostream& notes,
+                   const service_check& check) {
   std::vector<json::value> all;
   for (const auto& path : paths)
     for (const auto& file : files_at(path)) {
       if (!has_ending(file, ".json") && !has_ending(file, ".hcl")) {
         std::error_code ignored;
         if (!files::exists(file, ignored))
-          return read_service_file(file, notes); // says that it is not there
+          return read_service_file(file, check); // says that it is not there
         if (file == path)
           return fail(errc::unsupported,
                       "config: unknown format of " + file +
@@ -149,7 +153,7 @@ read_service_files(const std::vector<std::string>& paths, std::ostream& notes) {
               << ", extension must be .hcl or .json\n";
         continue;
       }
-      auto found = read_service_file(file, notes);
+      auto found = read_service_file(file, check);
       if (!found)
         return found;
       all.insert(all.end(), found->begin(), found->end());

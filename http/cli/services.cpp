@@ -159,7 +159,8 @@ int services_register(call& c) {
     return c.refuse(
         "Service registration requires arguments or -id, not both.");
   if (by_files) {
-    auto all = read_service_files(c.arguments(), c.to.err);
+    auto all =
+        read_service_files(c.arguments(), c.to.err, c.node.check_services);
     if (all && r != registration())
       c.warn("flags that describe the service are ignored with a file");
     return all ? register_all(c, *all) : c.refuse("Error", all);

@@ -125,7 +125,9 @@ void core::repeat_aliases() {
       auto seen = status_of_alias(id);
       if (seen)
         end_resumption(id, local_.checks.at(id).record.service_id);
-      if (seen && local_.set_status(id, seen->status, seen->output) &&
+      if (seen &&
+          local_.set_status(id, seen->status, seen->output,
+                            seen->is_unconfirmed) &&
           !new_aliases_.contains(id))
         tell(task_kind::check, id);
       next = stale.upper_bound(id);

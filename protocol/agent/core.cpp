@@ -376,7 +376,8 @@ void core::set_exposed_port(const std::string& check_id, int port) {
 }
 
 void core::on_status(const std::string& id, const std::string& status,
-                     const std::string& output, waiter whose) {
+                     const std::string& output, waiter whose,
+                     bool is_unconfirmed) {
   hold(whose);
   auto found = local_.checks.find(id);
   if (found == local_.checks.end())
@@ -389,11 +390,14 @@ void core::on_status(const std::string& id, const std::string& status,
   // comparison.
   const bool is_routine = check.definition.kind() == "ttl" &&
                           status == model::check_status::passing;
-  const bool is_urgent = was_unknown || (is_first && !is_routine);
+  const bool is_confirmation =
+      model::is_unconfirmed(check.record) && !is_unconfirmed;
+  const bool is_urgent =
+      was_unknown || is_confirmation || (is_first && !is_routine);
   if (is_first)
     first_results_.insert(id);
   end_resumption(id, check.record.service_id);
-  if (local_.set_status(id, status, output) || was_unknown) {
+  if (local_.set_status(id, status, output, is_unconfirmed) || was_unknown) {
     sync_tags(whose);
     // An output alone is not worth a log entry at once. The comparison with the
     // catalogue takes it along after the update interval.

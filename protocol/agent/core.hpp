@@ -144,7 +144,8 @@ public:
 
   /// What a probe or a client says of a check.
   void on_status(const std::string& id, const std::string& status,
-                 const std::string& output, waiter whose = 0);
+                 const std::string& output, waiter whose = 0,
+                 bool is_unconfirmed = false);
   /// A client has renewed a TTL check.
   void on_renewal(const std::string& id, std::uint64_t wall_ms);
   /// The time until a TTL check whose checker starts now expires. A restart or
@@ -173,7 +174,8 @@ public:
   // -- disk ------------------------------------------------------------------
 
   /// Takes up what earlier lives saved, unless the configuration files define
-  /// it or it cannot be used any more; then its file goes.
+  /// it or it cannot be used any more; then its file goes. A check that cannot
+  /// run stays, as critical.
   void restore(const model::kept_local& kept, const kept_rules& rules,
                std::uint64_t wall_ms);
   void on_saved(waiter whose, const std::string& fault);

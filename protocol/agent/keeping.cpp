@@ -37,6 +37,17 @@ bool is_told(const model::kept_check& kept,
   return found == expiries.by_check.end() || wall_ms < found->second;
 }
 
+// It has no probe, so it stays critical.
+model::check_definition stand_in_for(const model::check_definition& unusable) {
+  model::check_definition made;
+  made.id = unusable.id;
+  made.name = unusable.name;
+  made.notes = unusable.notes;
+  made.service_id = unusable.service_id;
+  made.token = unusable.token;
+  return made;
+}
+
 } // namespace
 
 // -- files --------------------------------------------------------------------
@@ -158,14 +169,26 @@ std::string core::restore_check(const model::kept_check& kept,
   bool is_maintenance =
       kept.type == model::check_status::maintenance &&
       std::string_view(model::kind_of(kept.definition)).empty();
-  if (!is_maintenance)
-    if (auto fault = rules.check_fault(kept.definition); !fault.empty())
-      return fault;
-  auto added = local_.add_check(kept.definition, false);
+  auto fault = is_maintenance ? "" : rules.check_fault(kept.definition);
+  if (auto ok = local_.scripts.check(kept.definition, false); !ok)
+    fault = ok.failure().text;
+  auto added = local_.add_check(
+      fault.empty() ? kept.definition : stand_in_for(kept.definition), false);
   if (!added)
     return added.failure().text;
-  if (is_maintenance)
+  if (is_maintenance || !fault.empty())
     local_.checks.at(id).record.type = kept.type;
+  // Without this check, its instance would pass.
+  if (!fault.empty()) {
+    local_.set_status(id, model::check_status::critical,
+                      "This check cannot run: " + fault);
+    local_.checks.at(id).has_result = true;
+    out_.warnings.push_back(
+        "a persisted check cannot run, and stays critical: check=" + id +
+        " error=\"" + fault + "\"");
+    changes.append(*added);
+    return {};
+  }
   // Until its first probe nobody knows the status, whatever was assumed when
   // the check was registered.
   bool told = is_told(kept, expiries_, wall_ms);

@@ -4,6 +4,7 @@
 
 #include "protocol/agent/core.hpp"
 #include "protocol/base/strings.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/local_definitions.hpp"
 
 #include <algorithm>
@@ -167,7 +168,8 @@ void core::resume_statuses(const check_lookup& in_catalog) {
         (kind == "ttl" || own->second.status == model::check_status::critical ||
          (known && known->status == model::check_status::passing));
     if (known && (!uses_own || own->second.status == known->status))
-      local_.set_status(id, known->status, known->output);
+      local_.set_status(id, known->status, known->output,
+                        model::is_unconfirmed(*known));
     else if (uses_own)
       local_.set_status(id, own->second.status, "");
     else // the agent's token may be unable to read it, so wait for the probe

@@ -278,6 +278,17 @@ void core::announce() {
 
 // -- dead and left ------------------------------------------------------------
 
+// The claim of a failure does not say how quickly it was concluded.
+span core::remaining_suspicion(const std::string& name) const {
+  const auto* doubt = suspicions_.find(name);
+  if (doubt == nullptr)
+    return suspicion_timeout(settings_.suspicion_mult, present_,
+                             settings_.probe_interval);
+  // A refusal also ends the probe, which otherwise takes its whole interval.
+  const auto probe = doubt->is_refused() ? settings_.probe_interval : span{};
+  return std::max(doubt->ordinary_deadline() + probe - now_, span{});
+}
+
 void core::on(const dead& heard, const endpoint&) {
   auto found = members_.find(heard.name);
   if (found == members_.end() || heard.incarnation < found->second.incarnation)
@@ -294,11 +305,16 @@ void core::on(const dead& heard, const endpoint&) {
   if (!is_present(known) && !(said_so && known.status == member_status::failed))
     return;
   known.incarnation = heard.incarnation;
+  const auto unconfirmed_for = remaining_suspicion(heard.name);
   suspicions_.end(heard.name);
   ++counters_.dead_claims;
   bool left = said_so || known.status == member_status::leaving;
   set_status(known, left ? member_status::left : member_status::failed);
-  report(left ? change::left : change::failed, known);
+  if (left)
+    report(change::left, known);
+  else
+    out_.events.emplace_back(
+        member_change{change::failed, known, unconfirmed_for});
   spread(left ? leave_subject(heard.name) : heard.name, heard);
 }
 

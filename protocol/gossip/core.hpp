@@ -241,6 +241,7 @@ private:
   void announce();
   void look_for_id_conflict(const member& who);
   void set_status(member& who, member_status status);
+  span remaining_suspicion(const std::string& name) const;
   void tick_suspicions();
   void forget(const std::string& name, bool reported);
 

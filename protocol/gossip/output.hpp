@@ -51,6 +51,9 @@ enum class change : std::uint8_t {
 struct member_change {
   change what = change::joined;
   member who;
+  /// After a failure that a refused connection has hastened: how much longer
+  /// ordinary suspicion would have lasted.
+  span unconfirmed_for{};
   friend bool operator==(const member_change&, const member_change&) = default;
 };
 

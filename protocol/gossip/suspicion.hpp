@@ -36,6 +36,8 @@ public:
   /// spread.
   bool confirm(const std::string& from, bool refused);
   instant deadline() const { return deadline_; }
+  /// The earliest deadline that it could have without a refusal.
+  instant ordinary_deadline() const { return start_ + least_; }
   int confirmations() const { return static_cast<int>(doubters_.size()) - 1; }
   bool is_refused() const { return refused_; }
 

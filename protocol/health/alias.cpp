@@ -1,5 +1,7 @@
 #include "protocol/health/alias.hpp"
 
+#include "protocol/model/later_json.hpp"
+
 #include <algorithm>
 
 namespace praetor::health {
@@ -26,8 +28,9 @@ change alias_status(const std::string& service, const alias_target& target) {
     auto* status = one->status == warning ? warning : critical;
     if (worst.status == passing || status == critical)
       worst = {status,
-               "Aliased check \"" + one->name + "\" failing: " + one->output};
-    if (worst.status == critical)
+               "Aliased check \"" + one->name + "\" failing: " + one->output,
+               model::is_unconfirmed(*one)};
+    if (worst.status == critical && !worst.is_unconfirmed)
       break;
   }
   return worst;

@@ -161,6 +161,20 @@ std::optional<change> check::on_result(probe_result found, instant now) {
   return report(std::move(found.status), std::move(found.output), now);
 }
 
+std::optional<change> check::on_early_result(probe_result found) {
+  PRAETOR_ASSERT(is_known(found.status));
+  const bool is_failure = found.status == critical;
+  // Flap damping keeps the worse status.
+  if (is_held_ && !is_failure)
+    found = {status_, output_};
+  if (found.status == status())
+    return std::nullopt;
+  if (found.status != critical)
+    critical_since_.reset();
+  early_ = {std::move(found.status), std::move(found.output), is_failure};
+  return early_;
+}
+
 std::optional<change> check::on_ttl_update(std::string status,
                                            std::string output, instant now) {
   PRAETOR_ASSERT(is_known(status));
@@ -235,7 +249,9 @@ std::optional<change> check::report(std::string status, std::string output,
   }
   // The agent may have assumed another status than this check started with.
   const bool is_first = !std::exchange(has_reported_, true);
-  if (!is_first && !is_first_failure && status == status_ && output == output_)
+  const bool was_early = std::exchange(early_, std::nullopt).has_value();
+  if (!is_first && !is_first_failure && !was_early && status == status_ &&
+      output == output_)
     return std::nullopt;
   status_ = std::move(status);
   output_ = std::move(output);

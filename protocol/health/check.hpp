@@ -68,6 +68,8 @@ struct probe_result {
 struct change {
   std::string status;
   std::string output;
+  /// A failure that only early probes have found. It ends no session.
+  bool is_unconfirmed = false;
   friend bool operator==(const change&, const change&) = default;
 };
 
@@ -113,8 +115,13 @@ public:
   check(settings rules, std::string initial_status, prng chance, instant now);
 
   const settings& rules() const { return settings_; }
-  const std::string& status() const { return status_; }
-  const std::string& output() const { return output_; }
+  const std::string& status() const {
+    return early_ ? early_->status : status_;
+  }
+  const std::string& output() const {
+    return early_ ? early_->output : output_;
+  }
+  bool is_unconfirmed() const { return early_ && early_->is_unconfirmed; }
 
   /// Continues with the last report of a check that is registered again or was
   /// saved. Reports nothing.
@@ -134,6 +141,10 @@ public:
   /// failures_before_critical times in a row. From failures_before_warning
   /// failures on, the check reports a warning.
   std::optional<change> on_result(probe_result found, instant now);
+
+  /// Shows the result of an early probe until the next one that counts. It
+  /// counts for neither the thresholds, flap damping nor deregistration.
+  std::optional<change> on_early_result(probe_result found);
 
   /// Lets the next success count at once, because the failures were not the
   /// application's own.
@@ -178,6 +189,7 @@ private:
   settings settings_;
   std::string status_;
   std::string output_;
+  std::optional<change> early_; // shown instead of those two
   prng chance_;
   int successes_;
   int failures_;

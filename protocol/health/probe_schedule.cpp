@@ -35,7 +35,7 @@ void probe_schedule::recheck(instant now) {
 bool probe_schedule::is_decisive(const check& subject, bool is_failure) const {
   const auto& rules = subject.rules();
   return is_failure ? has_result_ && rules.failures_before_critical <= 1
-                    : !has_result_ || has_failed_early_ ||
+                    : !has_result_ || subject.is_unconfirmed() ||
                           rules.success_before_passing <= 1;
 }
 
@@ -59,7 +59,10 @@ void probe_schedule::follow_listener(const check& subject, instant now) {
   const bool may_fail = !is_listening_ && is_decisive(subject, true) &&
                         subject.status() != model::check_status::critical;
   retries_left_ = may_return ? quick_retries : 0;
-  early_due_ = may_return || may_fail ? now : instant::max();
+  if (may_return || may_fail)
+    early_due_ = now;
+  else if (!subject.is_unconfirmed())
+    early_due_ = instant::max();
 }
 
 std::optional<instant> probe_schedule::due() const {
@@ -83,28 +86,28 @@ probe_schedule::on_result(check& subject, probe_result found, instant now) {
   if (is_listening_ && subject.status() == model::check_status::passing &&
       is_refused(found) && returns_.take(early_return_rate, now))
     retries_left_ = quick_retries;
-  if ((was_recheck || has_failed_early_) && !is_failure)
+  if (was_recheck && !is_failure)
     subject.excuse_failures();
+  const bool is_first = !has_result_ && (!is_failure || was_recheck);
   std::optional<change> news;
-  if (is_regular || is_decisive(subject, is_failure) ||
-      (was_recheck && (!is_failure || !has_result_))) {
-    has_failed_early_ = is_failure && !is_regular &&
-                        (has_failed_early_ ||
-                         subject.status() != model::check_status::critical);
+  if (is_regular || is_first || (was_recheck && !is_failure)) {
     news = subject.on_result(std::move(found), now);
     if (!is_regular && !was_recheck)
       subject.keep_phase();
-    if (is_regular || !has_result_)
+    if (is_regular || is_first)
       regular_due_ = subject.next_probe(now);
     has_result_ = true;
+  } else if (is_decisive(subject, is_failure)) {
+    news = subject.on_early_result(std::move(found));
   }
   is_running_ = false;
-  early_due_ = instant::max();
+  early_due_ =
+      subject.is_unconfirmed() ? now + return_probe_interval : instant::max();
   if (std::exchange(has_listener_changed_, false)) {
     follow_listener(subject, now);
   } else if (is_failure && retries_left_ > 0 && awaits_success(subject)) {
     const auto retries = static_cast<unsigned>(quick_retries - retries_left_--);
-    early_due_ = now + quick_retry_min * (1U << retries);
+    early_due_ = std::min(early_due_, now + quick_retry_min * (1U << retries));
   } else {
     retries_left_ = 0;
   }

@@ -4,8 +4,9 @@
 //
 // Regular probes follow the interval. An early probe follows a registration or
 // a change of the target's listener. It runs only if its result alone can
-// change the status, so a healthy application sees none, and thresholds count
-// regular probes only.
+// change the status, so a healthy application sees none. What early probes take
+// out, they bring back: they continue until the check passes, or a regular
+// probe confirms the failure.
 
 #include "protocol/health/check.hpp"
 
@@ -25,7 +26,9 @@ private:
   instant full_at_ = instant::min();
 };
 
-/// How often a check may return early. This bounds the writes of a crash loop.
+/// The pause between the probes of an unconfirmed failure.
+inline constexpr span return_probe_interval = std::chrono::seconds(1);
+/// How often a new listener is probed at once. This paces a crash loop.
 inline constexpr probe_rate early_return_rate{5, std::chrono::seconds(10)};
 /// For a process that listens before it is ready. The delays double.
 inline constexpr int quick_retries = 6;
@@ -76,8 +79,6 @@ private:
   bool is_listening_ = false;
   bool has_listener_changed_ = false; // during the running probe
   bool has_result_ = false;
-  // No regular probe has confirmed the failure, so one success ends it.
-  bool has_failed_early_ = false;
 };
 
 } // namespace praetor::health

@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/json_reader.hpp"
 
 namespace praetor::model {
 
@@ -41,6 +42,22 @@ void set_check_timing(check& record, span interval, span timeout) {
 void set_exposed_port(check& record, int port) {
   set_later_member(record.definition.edit()->later_json.text, "ExposedPort",
                    port == 0 ? "" : std::to_string(port));
+}
+
+void set_unconfirmed(check& record, bool is_marked) {
+  if (is_marked != is_unconfirmed(record))
+    set_later_member(record.definition.edit()->later_json.text,
+                     unconfirmed_member, is_marked ? "true" : "");
+}
+
+bool is_unconfirmed(const check& record) {
+  const auto& object = record.definition->later_json.text;
+  return object.find(unconfirmed_member) != std::string::npos &&
+         !find_json_member(json_members(object), unconfirmed_member).empty();
+}
+
+bool has_confirmed_failure(const check& record) {
+  return record.status == check_status::critical && !is_unconfirmed(record);
 }
 
 } // namespace praetor::model

@@ -21,4 +21,12 @@ bool is_check_level_member(std::string_view name);
 void set_check_timing(check& record, span interval, span timeout);
 void set_exposed_port(check& record, int port);
 
+/// Marks a failure that only an early probe, or gossip's refused connection,
+/// has shown. It changes answers, but ends no session. The API hides the mark.
+inline constexpr std::string_view unconfirmed_member = "Unconfirmed";
+void set_unconfirmed(check& record, bool is_marked);
+bool is_unconfirmed(const check& record);
+/// Whether the check is critical without that mark.
+bool has_confirmed_failure(const check& record);
+
 } // namespace praetor::model

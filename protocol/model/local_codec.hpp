@@ -59,6 +59,7 @@ struct kept_local {
   std::optional<saved_results> results = {};
   /// The IDs of the services whose tags no server has acknowledged.
   std::vector<std::string> unsynced_tags = {};
+  bool has_rebooted = false; // the host, since the agent last ran
 };
 
 std::string encode_local(const service_definition& what);

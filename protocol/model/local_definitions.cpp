@@ -2,6 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/later_json.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -68,8 +69,8 @@ struct declared_ids {
   }
 };
 
-// What the API has added to a service of a file stays, such as maintenance
-// mode. A service that a file takes over from the API keeps nothing.
+// What the API has added to a service of a file stays. A service that a file
+// takes over from the API keeps only its maintenance mode.
 probe_changes remove_undeclared(local_state& local,
                                 const declared_ids& declared) {
   probe_changes changes;
@@ -84,7 +85,7 @@ probe_changes remove_undeclared(local_state& local,
     const auto& owner = entry.record.service_id;
     const bool is_taken_over = declared.services.contains(owner) &&
                                !local.services.at(owner).from_files;
-    if ((entry.from_files || is_taken_over) &&
+    if ((entry.from_files || (is_taken_over && !is_maintenance_id(id))) &&
         !declared.checks.contains({owner, id}) &&
         !declared.unchanged.contains(owner))
       ids.push_back(id);
@@ -177,7 +178,7 @@ std::string local_state::claim_check_id(const check_definition& definition,
   if (own_id == id || (own != nullptr && holder != checks.end() && !from_files))
     return own_id;
   // Nothing could end the copy of a maintenance mode.
-  if (holder != checks.end() && !holder->second.definition.kind().empty() &&
+  if (holder != checks.end() && !is_maintenance_id(id) &&
       checks.size() < local_checks_max)
     rename_check(id, copied_check_id(id, holder->second.record.service_id),
                  changes);
@@ -254,7 +255,8 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
   // The checker of an unchanged check reports only a new result.
   if (discards_output)
     for (const auto& [id, entry] : checks)
-      set_status(id, std::string(entry.own_status()), "");
+      set_status(id, std::string(entry.own_status()), "",
+                 is_unconfirmed(entry.record));
   // A shared ID has passed through all its checks.
   std::set<std::string> started;
   std::erase_if(changes.start, [&](const auto& id) {
@@ -302,14 +304,13 @@ std::vector<std::string> check_warnings(const local_state& local) {
     id = declared_check_id(copy);
     const auto sharers = checks_declared_as(local, id);
     if (sharers.size() > 1)
-      warnings.push_back(
-          std::to_string(sharers.size()) + " checks have the ID " + quoted(id) +
-          ", so they run under IDs such as " + quoted(copy) +
-          (sharers.back()->definition.kind() == "ttl"
-               ? ", and one service's TTL report keeps a dead one "
-                 "passing"
-               : "") +
-          "; give each check its own ID");
+      warnings.push_back(std::to_string(sharers.size()) +
+                         " checks have the ID " + quoted(id) +
+                         ", so they run under IDs such as " + quoted(copy) +
+                         (sharers.back()->definition.kind() == "ttl"
+                              ? ", and a TTL report counts for only one of them"
+                              : "") +
+                         "; give each check its own ID");
   }
   return warnings;
 }

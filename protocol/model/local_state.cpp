@@ -313,6 +313,7 @@ result<probe_changes> local_state::add_service(service_definition definition,
     for (auto* old : checks_of(id))
       if (auto check_id = old->record.id;
           (!old->from_files || !keeps_file_checks) &&
+          !is_maintenance_id(check_id) &&
           std::ranges::find(kept, check_id) == kept.end())
         remove_check(check_id, changes);
   if (!from_files)
@@ -394,15 +395,18 @@ bool local_state::remove_check(const std::string& id, probe_changes& changes) {
 }
 
 bool local_state::set_status(const std::string& id, const std::string& status,
-                             const std::string& output) {
+                             const std::string& output, bool is_early_failure) {
   auto found = checks.find(id);
   if (found == checks.end())
     return false;
   auto& entry = found->second;
   auto kept = discards_output ? std::string() : output;
-  if (entry.own_status() == status && entry.own_output() == kept)
+  const bool is_marked = is_early_failure && !entry.is_tag_check();
+  if (entry.own_status() == status && entry.own_output() == kept &&
+      is_unconfirmed(entry.record) == is_marked)
     return false;
   entry.set_result(status, kept);
+  set_unconfirmed(entry.record, is_marked);
   if (entry.is_tag_check())
     retag(entry.record.service_id);
   outdate_aliases_of(entry.record.service_id);

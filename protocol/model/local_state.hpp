@@ -96,8 +96,8 @@ struct local_state {
   std::map<std::string, std::vector<check_definition>> detached_checks;
 
   /// Adds or replaces a service with the checks that came with it. Its other
-  /// checks stay, unless `replace_checks`. A check that is registered again
-  /// keeps its status.
+  /// checks stay, unless `replace_checks`; maintenance mode always does. A
+  /// check that is registered again keeps its status.
   result<probe_changes> add_service(service_definition definition,
                                     bool replace_checks, bool from_files);
   /// False if there is no such service.
@@ -111,7 +111,7 @@ struct local_state {
 
   /// True if the check's record has changed.
   bool set_status(const std::string& id, const std::string& status,
-                  const std::string& output);
+                  const std::string& output, bool is_early_failure = false);
 
   /// Replaces everything that came from files by these definitions. One that
   /// cannot be used adds a line to `warnings`, and affects no other.
@@ -165,6 +165,10 @@ private:
 inline constexpr const char* node_maintenance_id = "_node_maintenance";
 inline constexpr const char* service_maintenance_prefix =
     "_service_maintenance:";
+inline bool is_maintenance_id(std::string_view id) {
+  return id == node_maintenance_id ||
+         id.starts_with(service_maintenance_prefix);
+}
 
 /// The ID that the service's check at this position has, or gets by default.
 std::string check_id_of(const service_definition& definition,

@@ -1,6 +1,7 @@
 #include "protocol/model/local_tags.hpp"
 
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
 
 #include <algorithm>
@@ -144,6 +145,7 @@ void local_check::inherit_result(const local_check& former) {
   if (!is_tag_check() ||
       is_same_tag_check(definition.open(), former.definition.open()))
     set_result(former.own_status(), former.own_output());
+  set_unconfirmed(record, !is_tag_check() && is_unconfirmed(former.record));
   has_result =
       former.has_result && is_same_check(definition, former.definition);
 }

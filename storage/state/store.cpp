@@ -86,7 +86,8 @@ public:
   }
 
   void operator()(const model::catalog_register& command) {
-    change_catalog(command);
+    // The identity shows that every server applies this rule.
+    change_catalog(command, on_.identity != nullptr);
   }
   void operator()(const model::catalog_deregister& command) {
     change_catalog(command);
@@ -267,11 +268,11 @@ private:
   }
 
   template <class Command>
-  void change_catalog(const Command& command) {
+  void change_catalog(const Command& command, auto... options) {
     std::vector<model::session> ended;
     model::change_set changed;
     changed.topics.reserve(16);
-    auto ok = on_.catalog.apply(at_, command, changed, ended);
+    auto ok = on_.catalog.apply(at_, command, changed, ended, options...);
     if (!ok)
       return refuse(ok.failure());
     for (auto& topic : changed.topics)

@@ -2,11 +2,12 @@
 returns when its fault has been repaired."""
 
 from hosts import SERVERS, START_SECONDS, partition
-from node import until
+from node import check, until
 from programs import patroni
 
 DRAIN_SECONDS = 2
 BLIP_SECONDS = 2
+WARM_UP_SECONDS = 8
 # These outlast Spring's cache of 35 s and Patroni's session of 30 s.
 CRASH_SECONDS = OUTAGE_SECONDS = 45
 # Long enough for gossip to declare the server failed.
@@ -28,6 +29,36 @@ def crash(datacenter, trial):
         "while an instance is down", lambda probe: probe.follows_checks
     )
     datacenter.web.restart(address)
+
+
+def slow_start(datacenter, trial):
+    web = datacenter.web
+    with web.probed_rarely():
+        for address in sorted(web.registered):
+            web.restart_slowly(address, WARM_UP_SECONDS)
+            until("the ready instance passes", web.is_published, 3)
+
+
+def handover(datacenter, trial):
+    web = datacenter.web
+    address = min(web.registered)
+    host = web.processes[address].host
+
+    def put(path, body=None):
+        response = datacenter.servers[0].admin("PUT", f"/v1/{path}", body, host)
+        return response.ok().json()
+
+    with web.probed_rarely():
+        checks = ["serfHealth", f"service:web-{address}"]
+        holder = put("session/create", {"Checks": checks})["ID"]
+        standby = put("session/create")["ID"]
+        check(put(f"kv/web/leader?acquire={holder}"), "the first lock")
+        web.kill(address)
+        trial.hold(DRAIN_SECONDS)
+        check(put(f"kv/web/leader?release={holder}"), "the holder's release")
+        check(put(f"kv/web/leader?acquire={standby}"), "the standby's lock")
+        put(f"kv/web/leader?release={standby}")
+        web.restart(address)
 
 
 def failover(datacenter, trial):
@@ -117,6 +148,8 @@ EVENTS = {
     for event in (
         deploy,
         crash,
+        slow_start,
+        handover,
         failover,
         restarts,
         leader,

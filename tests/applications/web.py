@@ -1,15 +1,19 @@
 """The service that the programs look for, and the truth about its instances.
 Each instance has a new ID and address, as under a scheduler."""
 
+import contextlib
 import itertools
 import socket
 import sys
+import time
 
 from hosts import START_SECONDS
 from node import until
 from pods import ip
 
 PORT = 8000
+FIRST_PROBE_SECONDS = 4
+STOPPED_SECONDS = 0.3
 FILES = {"index.html": "web", "metrics": "", "actuator/health": ""}
 ADDRESSES = (f"10.99.0.{number}" for number in itertools.count(100))
 
@@ -53,7 +57,11 @@ class Web:
             FILES,
         )
         self.until_listening(address)
-        host.put(
+        self.register(address)
+        return address
+
+    def register(self, address, interval="10s"):
+        self.processes[address].host.put(
             "/v1/agent/service/register",
             {
                 "Name": "web",
@@ -62,13 +70,22 @@ class Web:
                 "Port": PORT,
                 "Check": {
                     "HTTP": f"http://{address}:{PORT}/actuator/health",
-                    "Interval": "10s",
+                    "Interval": interval,
                 },
             },
             headers=self.headers,
         )
         self.registered |= {address}
-        return address
+
+    @contextlib.contextmanager
+    def probed_rarely(self):
+        """Only early probes notice what happens meanwhile."""
+        for address in self.registered:
+            self.register(address, "1h")
+        time.sleep(FIRST_PROBE_SECONDS)
+        yield
+        for address in self.registered:
+            self.register(address)
 
     def replace(self, old):
         """Deregisters an instance once its successor passes. It still runs."""
@@ -91,6 +108,17 @@ class Web:
 
     def restart(self, address):
         self.processes[address].start()
+        self.until_listening(address)
+
+    def restart_slowly(self, address, seconds):
+        """The new process listens at once, but fails its check for a time."""
+        health = self.datacenter.home / f"web-{address}/actuator/health"
+        self.kill(address)
+        health.unlink()
+        time.sleep(STOPPED_SECONDS)
+        self.processes[address].start()
+        time.sleep(seconds)
+        health.touch()
         self.until_listening(address)
 
     def until_listening(self, address):

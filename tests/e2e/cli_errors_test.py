@@ -79,11 +79,14 @@ def inputs(binary, home):
             ('service { name = "a" }\nservice { name = "b" }', '"services"'),
             ('service { name = "a" port = "80" }',
              "service.port: expected an integer"),
+            ('service { name = "a" check { ttl = 30 } }', "service.check.ttl"),
             ('service {\xa0name = "a" }', "no-break space"),
             ('\xa0service { name = "a" }', "no-break space")):
         file.write_text(text)
         for command in ["validate"], ["services", "register"]:
             contains(node.cli(*command, file).err, cause)
+    file.write_text('service { name = "a" check { ttl = "30" } }')
+    contains(node.cli("services", "register", file).err, "missing unit")
 
 
 @test("tls, join and recover name their bad input")

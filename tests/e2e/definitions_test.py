@@ -148,7 +148,7 @@ def through_the_api(binary, home):
     node.restart().put("/v1/agent/check/pass/up")
     until_checks(
         node,
-        {"up:copy-for:mail": ("mail", "passing"), "up": ("shop", "passing")},
+        {"up:copy-for:mail": ("mail", "critical"), "up": ("shop", "passing")},
     )
     contains(node.cli("services", "register", "-name=a.b").ok().err, "via DNS")
     response = node.put(
@@ -200,6 +200,54 @@ def removal(binary, home):
     contains(response.headers["X-Praetor-Warning"], '"shop" was removed')
     node.put("/v1/agent/check/deregister/up")
     equal(node.get("/v1/agent/checks"), {})
+
+
+@test("a script check that is no longer allowed stays, as critical")
+def forbidden_script(binary, home):
+    node = lone_server(binary, home)
+    node.define("scripts", {"enable_script_checks": True})
+    script = {"CheckID": "up", "Args": ["true"], "Interval": "1s"}
+    node.restart().put(REGISTER, {"Name": "web", "Check": script})
+    until_checks(node, {"up": ("web", "passing")})
+    node.define("scripts", {"enable_local_script_checks": True})
+    for _ in range(2):
+        until_checks(node.restart(), {"up": ("web", "critical")})
+        output = node.get("/v1/agent/checks")["up"]["Output"]
+        contains(output, "enable_script_checks")
+    node.put("/v1/agent/check/deregister/up")
+    until_checks(node.restart(), {})
+
+
+@test("no registration ends maintenance mode")
+def maintenance(binary, home):
+    node = lone_server(binary, home)
+    node.put(REGISTER, {"Name": "web", "Check": {"TTL": "1h"}})
+    node.put("/v1/agent/service/maintenance/web?enable=true")
+    node.put(f"{REGISTER}?replace-existing-checks=true", {"Name": "web"})
+    equal(list(node.get("/v1/agent/checks")), ["_service_maintenance:web"])
+    node.define("web", {"service": {"name": "web"}})
+    reload(node)
+    equal(list(node.get("/v1/agent/checks")), ["_service_maintenance:web"])
+
+
+@test("a node with checks stays external until it is told otherwise")
+def external_node(binary):
+    server = Node(binary).start()
+    host = {"Node": "nas", "Address": "127.0.0.9"}
+
+    def register(**fields):
+        server.put("/v1/catalog/register", host | fields)
+        return server.get("/v1/catalog/node/nas")["Node"]["Meta"]
+
+    marks = {"external-node": "true"}
+    register(NodeMeta=marks)
+    check(not register(), "a node without checks is replaced as a whole")
+    register(NodeMeta=marks, Check={"Name": "up", "Status": "passing"})
+    equal(register(NodeMeta={"rack": "1"}), marks | {"rack": "1"})
+    server.put("/v1/txn", [{"Node": {"Verb": "set", "Node": host}}])
+    equal(server.get("/v1/catalog/node/nas")["Node"]["Meta"], marks)
+    marks = {"external-node": "false"}
+    equal(register(NodeMeta=marks), marks)
 
 
 @test("a service without a token follows the default token")

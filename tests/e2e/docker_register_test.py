@@ -129,6 +129,15 @@ def _(binary, home):
     services = host.http("GET", "/v1/agent/services").text
     check("hunter2" not in services + host.log(), "a secret has leaked")
 
+    # After a reboot, only the engine can say which containers run.
+    engine.is_broken = True
+    host.kill()
+    (host.data_dir / "running").write_text("another-boot 1 results\n")
+    host.start()
+    until_ports(host)
+    engine.is_broken = False
+    until_ports(host, 1)
+
     host.override().cli("reload").ok()
     until_ports(host)
     host.override(docker=settings).cli("reload").ok()

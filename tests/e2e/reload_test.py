@@ -53,23 +53,32 @@ def tokens(binary, home):
         "/v1/catalog/nodes?node-meta=rack:8", headers=AS_ROOT))
 
 
-@test("only a token that was set through the API overrides the files")
+@test("a token that was set through the API lasts until its setting changes")
 def persisted_tokens(binary, home):
-    node = server(binary, home, acl={**ACL, "enable_token_persistence": True})
+    node = server(binary, home, acl=ACL)
     first, second, third = (new_token(node) for _ in range(3))
+
+    def set_token(secret):
+        node.put("/v1/agent/token/default", {"Token": secret}, headers=AS_ROOT)
+
     reload(node, acl={"tokens": {"default": first}})
-    node.put("/v1/agent/token/agent", {"Token": ROOT}, headers=AS_ROOT)
-    saved = home / "s" / "acl-tokens.json"
-    equal(json.loads(saved.read_text()), {"agent": ROOT})
-    saved.write_text(json.dumps({"default": first}))  # as earlier releases did
+    set_token(third)
+    equal(default_token(node.restart()), third)
     reload(node, acl={"tokens": {"default": second}})
     equal(default_token(node), second)
-    equal(default_token(node.restart()), second)
-    node.put("/v1/agent/token/default", {"Token": third}, headers=AS_ROOT)
-    response = reload(node, acl={"tokens": {"default": first}})
-    equal(response.headers["X-Praetor-Overridden-Tokens"], "default")
+    reload(node, acl={"tokens": {"default": first}})
+    equal(default_token(node.restart()), first)
+    set_token(third)
+    reload(node, acl={"tokens": {}})
     equal(default_token(node), third)
-    node.until_log("a persisted ACL token overrides")
+    equal(default_token(node.restart()), third)
+    node.define("zz", {"acl": {"tokens": {"default": second}}})
+    equal(default_token(node.restart()), second)
+    # The files of Consul and of 0.6.0 do not say what their tokens replaced.
+    (home / "s" / "acl-tokens.json").write_text(json.dumps({"default": third}))
+    equal(default_token(node.restart()), third)
+    node.define("zz", {"acl": {"tokens": {"default": first}}})
+    equal(default_token(node.restart()), first)
 
 
 @test("`encrypt` needs no restart once the keyring is saved")

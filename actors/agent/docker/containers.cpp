@@ -226,6 +226,12 @@ void watch_containers(agent_ptr self) {
           [](caf::error&) {}); // the watcher exits only when it is stopped
 }
 
+void remove_all_containers(agent_ptr self, docker::reconciler& reconciler) {
+  const auto changes = reconciler.compare({{}, true}, {}, self->state.local);
+  for (const auto& id : changes.removals)
+    retire(self, id);
+}
+
 } // namespace
 
 void stop_following_containers(agent_ptr self) {
@@ -237,14 +243,13 @@ void stop_following_containers(agent_ptr self) {
   }
 }
 
-void follow_containers(agent_ptr self) {
+void follow_containers(agent_ptr self, bool has_rebooted) {
   auto& state = self->state;
   if (!state.context->current_config()->docker.registers) {
     stop_following_containers(self);
     // Nothing would remove these services when their containers stop.
-    auto changes = docker::reconciler().compare({{}, true}, {}, state.local);
-    for (const auto& id : changes.removals)
-      retire(self, id);
+    docker::reconciler unsaved;
+    remove_all_containers(self, unsaved);
   } else if (state.containers) {
     state.containers->idle_ticks = 0;
   } else if (!state.is_stopping && state.context->loop) {
@@ -256,6 +261,11 @@ void follow_containers(agent_ptr self) {
       log::warn("agent: failed to load {}, ignoring it: error={}",
                 containers_file, health::quote(saved.failure().text));
     registry.reconciler = docker::reconciler(registry.saved);
+    // No container outlives its host, and the engine may start much later.
+    if (has_rebooted) {
+      remove_all_containers(self, registry.reconciler);
+      save_containers(self);
+    }
     registry.watcher = spawn_docker_watcher(self->system(), state.context,
                                             registry.saved.stopping);
     watch_containers(self);

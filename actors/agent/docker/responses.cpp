@@ -98,12 +98,15 @@ std::string decode_address(const boost::json::value& networks,
 
 void decode_config(const boost::json::value& config, container& decoded) {
   const auto skipped = label_prefix.size();
+  const auto& labels = member_of(config, "Labels");
+  // `docker compose run` copies the labels of a service for another command.
+  if (text_of(labels, "com.docker.compose.oneoff") == "True")
+    return;
   for (const auto& pair : http::strings_of(member_of(config, "Env")))
     if (auto equals = pair.find('=');
         pair.starts_with(label_prefix) && equals != std::string::npos)
       decoded.variables[pair.substr(skipped, equals - skipped)] =
           pair.substr(equals + 1);
-  const auto& labels = member_of(config, "Labels");
   for (const auto& label : fields_of(labels))
     if (const std::string key(label.key()); key.starts_with(label_prefix))
       decoded.labels[key.substr(skipped)] = text_of(labels, key);

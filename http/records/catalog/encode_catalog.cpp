@@ -64,7 +64,8 @@ void write_check_members(json_writer& json,
                          const model::json_member_list& members,
                          bool of_check) {
   for (auto& [name, value] : members)
-    if (model::is_check_level_member(name) == of_check) {
+    if (model::is_check_level_member(name) == of_check &&
+        name != model::unconfirmed_member) {
       json.key_text(name);
       // Stored text is not trusted to be valid JSON.
       if (value.starts_with('"'))

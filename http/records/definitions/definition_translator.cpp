@@ -94,30 +94,10 @@ struct definition_translator::visitor {
     return translator.block_list(value, fields, path);
   }
 
-  bj::value expect(bool has_type, const char* type) const {
-    if (!has_type && !value.is_null())
-      translator.wrong_types_.push_back(
-          "wrong type for " + path + ": expected " + type +
-          (value.is_string() ? ", found a quoted string" : ""));
-    return value;
-  }
-
   /// Scalars and lists of strings are the same in files and in the API.
   template <class Scalar>
   bj::value operator()(Scalar) const {
     return value;
-  }
-  bj::value operator()(int*) const {
-    return expect(value.is_number(), "an integer");
-  }
-  bj::value operator()(bool*) const {
-    return expect(value.is_bool(), "true or false");
-  }
-  bj::value operator()(std::string*) const {
-    return expect(value.is_string(), "a string");
-  }
-  bj::value operator()(std::vector<std::string>*) const {
-    return expect(value.is_array(), "a list of strings");
   }
   bj::value operator()(schema::header_map*) const {
     return unwrap_block(value);

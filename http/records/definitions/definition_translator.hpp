@@ -28,8 +28,6 @@ public:
 
   /// In Consul's wording and in the order of the file.
   const std::vector<std::string>& errors() const { return errors_; }
-  /// Values that the API will reject, with their keys as the file spells them.
-  const std::vector<std::string>& wrong_types() const { return wrong_types_; }
 
 private:
   struct visitor;
@@ -42,7 +40,6 @@ private:
                                 const std::string& path);
 
   std::vector<std::string> errors_;
-  std::vector<std::string> wrong_types_;
   bool in_sidecar_ = false;
 };
 

@@ -1,5 +1,6 @@
 #include "storage/state/catalog/catalog_table.hpp"
 
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/peering/peering.hpp"
 #include "storage/state/catalog/sessions_by_check.hpp"
 
@@ -26,6 +27,7 @@ struct catalog_table::transition {
   modify_index at;
   model::change_set& changes;
   std::vector<model::session>* ended;
+  bool awaits_confirmation = false;
   std::optional<std::string> touched_node = {}; // by touch_services_of
   std::set<std::array<std::string, 3>> touched_owners = {}; // by touch_check
   sessions_by_check dependents = {};
@@ -244,7 +246,8 @@ status catalog_table::transition::put_check(const std::string& folded_node,
     tell(model::topic::checks_in_state(fold(old->status)));
   table.store(old, record);
   touch_check(folded_node, *record);
-  if (record->status == model::check_status::critical)
+  if (record->status == model::check_status::critical &&
+      !(awaits_confirmation && model::is_unconfirmed(*record)))
     end_sessions_with_check(folded_node, record->id);
   return {};
 }
@@ -332,8 +335,9 @@ bool catalog_table::may_reject(const model::catalog_register& command) const {
 status catalog_table::apply(modify_index at,
                             const model::catalog_register& command,
                             model::change_set& changes,
-                            std::vector<model::session>& ended) {
-  transition step{*this, at, changes, &ended};
+                            std::vector<model::session>& ended,
+                            bool awaits_confirmation) {
+  transition step{*this, at, changes, &ended, awaits_confirmation};
   auto folded = fold(command.node.name);
   // A rejected command must leave nothing behind. While the copy exists, every
   // update has to copy its path, so the usual registration does without.

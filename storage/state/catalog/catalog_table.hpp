@@ -131,9 +131,11 @@ public:
   void collect_edits() { edits_.emplace(); }
   /// Empty if a restored table has replaced this one meanwhile.
   catalog_edits take_edits();
-  /// Adds the sessions that end because of the command to `ended`.
+  /// Adds the sessions that end because of the command to `ended`. With
+  /// `awaits_confirmation`, an unconfirmed failure of a check ends none.
   status apply(modify_index at, const model::catalog_register& command,
-               model::change_set& changes, std::vector<model::session>& ended);
+               model::change_set& changes, std::vector<model::session>& ended,
+               bool awaits_confirmation = false);
   status apply(modify_index at, const model::catalog_deregister& command,
                model::change_set& changes, std::vector<model::session>& ended);
   /// Sets one record of a transaction. After an error the table is unusable,

@@ -1,5 +1,6 @@
 #include "storage/state/catalog/member_catalog.hpp"
 
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/migration/migration.hpp"
 #include "protocol/model/migration/mirror_plan.hpp"
@@ -13,7 +14,7 @@ namespace {
 constexpr const char* alive_output = "Agent alive and reachable";
 constexpr const char* failed_output = "Agent not live or unreachable";
 
-model::check health_of(const member_view& member) {
+model::check health_of(const catalog_table& in, const member_view& member) {
   model::check made;
   made.id = alive_check;
   made.name = "Serf Health Status";
@@ -21,6 +22,9 @@ model::check health_of(const member_view& member) {
   made.status =
       alive ? model::check_status::passing : model::check_status::critical;
   made.output = alive ? alive_output : failed_output;
+  // The confirmation wakes the watchers of all its services again.
+  model::set_unconfirmed(made, !alive && member.is_unconfirmed &&
+                                   !in.sessions_of_node(member.name).empty());
   return made;
 }
 
@@ -53,8 +57,9 @@ bool is_replaced(const catalog_table& in, const member_view& member) {
 
 bool shows_health(const catalog_table& in, const member_view& member) {
   auto known = member_check(in, member.name);
-  auto wanted = health_of(member);
-  return known && known->status == wanted.status;
+  auto wanted = health_of(in, member);
+  return known && known->status == wanted.status &&
+         (member.is_unconfirmed || !model::is_unconfirmed(*known));
 }
 
 bool shows_service(const catalog_table& in, const member_view& member) {
@@ -77,7 +82,7 @@ model::command registered(const catalog_table& in, const member_view& member) {
   made.node.datacenter = member.datacenter;
   if (member.state == presence::alive && member.is_server)
     made.service = service_of(in, member);
-  made.checks.push_back(health_of(member));
+  made.checks.push_back(health_of(in, member));
   return made;
 }
 

@@ -50,6 +50,8 @@ struct member_view {
   bool is_server = false;
   int server_port = 0;
   model::string_map server_meta;
+  /// It has failed, but ordinary suspicion would not have ended yet.
+  bool is_unconfirmed = false;
 };
 
 /// The commands to propose, in this order; none if the catalogue is already

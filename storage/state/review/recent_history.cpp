@@ -1,6 +1,7 @@
 // Compares the present with the last hour of the change history.
 
 #include "protocol/health/external/definition.hpp"
+#include "protocol/model/later_json.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/enrollment/table.hpp"
 #include "storage/state/review/review.hpp"
@@ -157,8 +158,8 @@ void note_losses(const state& current, const std::vector<change>& changes,
 
 bool turns_critical(const change& update) {
   return update.kind == change_kind::check &&
-         update.old<model::check>()->status != model::check_status::critical &&
-         update.now<model::check>()->status == model::check_status::critical;
+         !model::has_confirmed_failure(*update.old<model::check>()) &&
+         model::has_confirmed_failure(*update.now<model::check>());
 }
 
 catalog_losses find_losses(const state& current,

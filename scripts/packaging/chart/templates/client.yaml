@@ -17,7 +17,11 @@ spec:
                   name: {{ include "praetor.name" . }}-server-tokens
                   key: client-join-token
           command: [praetor, cluster, join, -foreground]
-          args: [-timeout=2m, -node=$(NODE_NAME), -advertise=$(POD_IP)]
+          args:
+            - -timeout=2m
+            - -node=$(NODE_NAME)
+            - -advertise=$(POD_IP)
+            - -hcl=leave_on_terminate=true
           readinessProbe:
             httpGet: {scheme: HTTPS, port: https, path: /v1/status/leader}
             periodSeconds: 5

@@ -124,9 +124,54 @@ TEST_CASE_FIXTURE(probed_process, "a process that is not ready gets retries") {
     response.status = "passing";
     CHECK(after(200ms) == "passing");
   }
-  SUBCASE("but only a few") {
-    after(57s);
-    CHECK(probes == 1 + quick_retries + 5);
+  SUBCASE("but none once a regular probe has failed") {
+    after(8s);
+    probes = 0;
+    after(50s);
+    CHECK(probes == 5);
+  }
+}
+
+TEST_CASE_FIXTURE(probed_process, "a slow starter returns when it is ready") {
+  subject = check({.interval = 5min, .flaps = {}}, "", prng(1), {});
+  after(1s);
+  for (int restart = 0; restart < 2 * early_return_rate.burst; ++restart) {
+    listen(false);
+    after(300ms);
+    listen(true);
+    response = {"critical", "starting"};
+    CHECK(after(restart == 0 ? 90s : 100ms) == "critical");
+    response.status = "passing";
+    CHECK(after(return_probe_interval) == "passing");
+  }
+}
+
+TEST_CASE_FIXTURE(probed_process, "only a regular probe confirms a failure") {
+  after(1s);
+  listen(false);
+  after(8s);
+  CHECK(subject.is_unconfirmed());
+  changes = 0;
+  CHECK(after(1s) == "critical");
+  CHECK_FALSE(subject.is_unconfirmed());
+  CHECK(changes == 1);
+  schedule.recheck(now);
+  after(1s);
+  CHECK_FALSE(subject.is_unconfirmed());
+}
+
+TEST_CASE_FIXTURE(probed_process, "early results start no deregistration and "
+                                  "no flap damping") {
+  subject =
+      check({.interval = 1h, .deregister_after = 1min, .flaps = {2, 10min}}, "",
+            prng(1), {});
+  after(1s);
+  for (int restart = 0; restart < 4; ++restart) {
+    listen(false);
+    after(2min);
+    CHECK_FALSE(subject.wants_deregistration(now));
+    listen(true);
+    CHECK(after(0s) == "passing");
   }
 }
 
@@ -138,13 +183,13 @@ TEST_CASE_FIXTURE(probed_process, "a refusal in an unseen gap is retried") {
   CHECK(after(quick_retry_min) == "passing");
 }
 
-TEST_CASE_FIXTURE(probed_process, "a crash loop causes few changes") {
+TEST_CASE_FIXTURE(probed_process, "a crash loop causes one return a second") {
   for (int step = 0; step < 600; ++step) {
     after(100ms);
     listen(step % 2 == 1);
   }
-  CHECK(changes <= 2 * (early_return_rate.burst + 6 + 7));
-  CHECK(after(10s) == "passing");
+  CHECK(changes <= 2 * (early_return_rate.burst + 60));
+  CHECK(after(return_probe_interval) == "passing");
 }
 
 TEST_CASE("a recheck adds no failure, and its success is enough") {

@@ -42,6 +42,17 @@ TEST_CASE("an inspection has a container's ports, address and labels") {
         std::vector<exposed_port>{{53, "udp"}, {80, "tcp", {{"::", 81}}}});
 }
 
+TEST_CASE("a one-off container of Compose has no services") {
+  for (const std::string mark : {"True", "False"}) {
+    const auto found = *decode_container(
+        R"({"State":{"Running":true},"Config":{"Env":["SERVICE_NAME=web"],)"
+        R"("Labels":{"SERVICE_NAME":"web","com.docker.compose.oneoff":")" +
+        mark + "\"}}}");
+    CHECK(found.labels.empty() == (mark == "True"));
+    CHECK(found.variables.empty() == (mark == "True"));
+  }
+}
+
 TEST_CASE("a stop signal is a number or a name") {
   for (auto [name, number] : {std::pair{"3", 3},
                               {"SIGWINCH", 28},

@@ -8,6 +8,7 @@ namespace member_catalog_test {
 struct catalog_fixture {
   catalog_table table;
   modify_index at = 0;
+  bool awaits_confirmation = true;
 
   static member_view web() { return {"web1", "id-1", "10.0.0.1", "dc1"}; }
   static member_view server() {
@@ -21,7 +22,7 @@ struct catalog_fixture {
     model::change_set changes;
     std::vector<model::session> ended;
     if (auto* put = std::get_if<model::catalog_register>(&what))
-      REQUIRE(table.apply(++at, *put, changes, ended));
+      REQUIRE(table.apply(++at, *put, changes, ended, awaits_confirmation));
     else
       REQUIRE(table.apply(++at, std::get<model::catalog_deregister>(what),
                           changes, ended));
@@ -45,6 +46,31 @@ TEST_CASE_FIXTURE(catalog_fixture,
   CHECK(show(web()));
   CHECK(member_check(table, "web1"));
   CHECK_FALSE(server_instance(table, "web1"));
+}
+
+TEST_CASE_FIXTURE(catalog_fixture, "only a confirmed failure ends a session") {
+  auto member = web();
+  show(member);
+  model::session_create lock;
+  lock.session.id = "holder";
+  lock.session.node = member.name;
+  lock.session.node_checks = {alive_check};
+  model::change_set changes;
+  REQUIRE(table.apply(++at, lock, changes));
+  SUBCASE("once all servers know that rule") {}
+  SUBCASE("but any failure before") {
+    awaits_confirmation = false;
+  }
+  member.state = presence::failed;
+  member.is_unconfirmed = true;
+  CHECK(show(member));
+  CHECK_FALSE(show(member));
+  CHECK(member_check(table, member.name)->status == "critical");
+  CHECK((table.session("holder") != nullptr) == awaits_confirmation);
+  member.is_unconfirmed = false;
+  CHECK(show(member));
+  CHECK_FALSE(show(member));
+  CHECK_FALSE(table.session("holder"));
 }
 
 TEST_CASE_FIXTURE(catalog_fixture, "a member that lives gets its node and its "
