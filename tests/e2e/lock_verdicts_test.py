@@ -50,7 +50,10 @@ def handover(binary):
     until_status(node, "s", "alias", "critical")
     node.put("/v1/agent/service/register", body)
     equal(node.get("/v1/health/service/web?passing"), [])
-    check("Unconfirmed" not in node.http("GET", "/v1/health/node/s").text, "a mark")
+    check(
+        "Unconfirmed" not in node.http("GET", "/v1/health/node/s").text,
+        "a mark",
+    )
     equal(node.put(f"/v1/kv/leader?release={session}").json(), True)
     lock(node, "leader")
 

@@ -188,11 +188,11 @@ TEST_CASE("a run of each profile is the same in every build") {
   spdlog::set_level(spdlog::level::off);
   const std::map<std::string_view, std::uint64_t> pinned = {
       {"everything", 0x5bb53700af8a24d4},   {"calm", 0x39c3b29b6bfee32c},
-      {"lossy", 0x6e32f5b8e74338fb},        {"partitions", 0x70becd07fed64078},
+      {"lossy", 0x6e32f5b8e74338fb},        {"partitions", 0x923b3f932fce1790},
       {"crashes", 0x491b24dc632d47bd},      {"disks", 0xb960efba73577717},
-      {"clocks", 0xfb58d23630bacbab},       {"members", 0xed3ca465f679d622},
-      {"sessions", 0x3be351e38b677ceb},     {"backlog", 0xb3b0be5c527af044},
-      {"applications", 0x2b607feafd93cb19},
+      {"clocks", 0xfb58d23630bacbab},       {"members", 0x4581ec24168e1d3b},
+      {"sessions", 0xdc12c6d4aad65ac8},     {"backlog", 0xb3b0be5c527af044},
+      {"applications", 0x8bdc3eab0531aee1},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

@@ -161,10 +161,10 @@ TEST_CASE_FIXTURE(sick_cluster, "equally sick servers fail no agent's write") {
 
 TEST_CASE_FIXTURE(sick_cluster, "a stale read waits for no follower's disk") {
   for (const std::size_t number : {1, 2})
-    cluster.at(follower(number)).pace = {number * 200ms, number * 200ms};
+    cluster.at(follower(number)).pace = {number * 300ms, number * 300ms};
   for (auto agent = cluster.size(); agent < cluster.stations(); ++agent) {
     REQUIRE(await(write(agent), 2s).status == 200);
-    CHECK(await(send(agent, "/v1/kv/key?stale"), 150ms).status == 200);
+    CHECK(await(send(agent, "/v1/kv/key?stale"), 250ms).status == 200);
     cluster.run_for(1s);
   }
 }

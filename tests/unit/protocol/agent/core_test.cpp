@@ -321,12 +321,10 @@ TEST_CASE_FIXTURE(kept_fixture, "what cannot be taken up loses its file") {
   };
   own.restore(saved, strict, 0);
   auto out = own.take_output();
-  REQUIRE(out.files.size() == 3);
-  CHECK(out.files[0].what == decltype(file_change::what)(no_check{"bad"}));
-  CHECK(out.files[1].what == decltype(file_change::what)(no_check{"defined"}));
-  CHECK(out.files[2].what == decltype(file_change::what)(no_check{"orphan"}));
-  CHECK(out.warnings[0] ==
-        "discarding persisted check: check=bad error=\"it is bad\"");
+  REQUIRE(out.files.size() == 2);
+  CHECK(out.files[0].what == decltype(file_change::what)(no_check{"defined"}));
+  CHECK(out.files[1].what == decltype(file_change::what)(no_check{"orphan"}));
+  CHECK(status_of("bad") == "critical"); // its service must not pass without it
   CHECK(status_of("defined") == "critical");
 }
 

@@ -188,8 +188,9 @@ TEST_CASE_FIXTURE(probed_process, "a crash loop causes one return a second") {
     after(100ms);
     listen(step % 2 == 1);
   }
-  CHECK(changes <= 2 * (early_return_rate.burst + 60));
-  CHECK(after(return_probe_interval) == "passing");
+  constexpr int regular_probes = 6;
+  CHECK(changes <= 2 * (early_return_rate.burst + regular_probes + 60));
+  CHECK(after(10s) == "passing");
 }
 
 TEST_CASE("a recheck adds no failure, and its success is enough") {

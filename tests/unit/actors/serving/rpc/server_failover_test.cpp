@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 struct fake_server {
   bool responds = true;
   bool confirms_leader = true;
+  bool responds_to_pings = true;
   bool returns_withdrawn = false;
   int requests = 0;
   int probes = 0;
@@ -32,8 +33,9 @@ struct fake_server {
           auto promise = self->make_response_promise<remote_reply>();
           if (known_index_in(request)) {
             ++status_probes;
-            promise.deliver(to_reply({agent::service_level::full, is_current},
-                                     storage::state()));
+            if (responds_to_pings)
+              promise.deliver(to_reply({agent::service_level::full, is_current},
+                                       storage::state()));
             return promise;
           }
           ++requests;
@@ -185,6 +187,7 @@ TEST_CASE_FIXTURE(failover_fixture,
 
 TEST_CASE_FIXTURE(failover_fixture, "a write at a lost server fails in time, "
                                     "and the next goes to another server") {
+  current->responds_to_pings = false;
   auto write = call("PUT");
   world.pass(lost_write_wait - leader_retry);
   CHECK(write->pending());
@@ -213,13 +216,16 @@ TEST_CASE_FIXTURE(failover_fixture, "what is safe to repeat succeeds at "
 }
 
 TEST_CASE_FIXTURE(failover_fixture,
-                  "a slow write stays with a server that has a leader") {
+                  "a slow write stays with a server that responds to pings") {
   current->confirms_leader = true;
   auto write = call("PUT");
   world.pass(5s);
   CHECK(write->pending());
   CHECK(elsewhere(&fake_server::probes) == 0);
   current->confirms_leader = false;
+  world.pass(1s);
+  CHECK(write->pending());
+  current->responds_to_pings = false;
   world.pass(1s);
   CHECK(write->value);
 }
@@ -233,6 +239,7 @@ TEST_CASE_FIXTURE(failover_fixture,
       current->held.deliver(fake_server::reply({errc::ok, {}}));
     });
   }
+  current->responds_to_pings = false;
   auto write = call("PUT");
   world.pass(2 * lost_write_wait);
   CHECK(write->pending());
@@ -243,6 +250,7 @@ TEST_CASE_FIXTURE(failover_fixture,
 TEST_CASE_FIXTURE(failover_fixture,
                   "a write waits while no server has a leader") {
   set_others_confirm(false);
+  current->responds_to_pings = false;
   auto write = call("PUT");
   world.pass(3s);
   CHECK(write->pending());
@@ -364,6 +372,7 @@ TEST_CASE_FIXTURE(failover_fixture, "a shared RPC moves to another server") {
 TEST_CASE_FIXTURE(failover_fixture,
                   "a distant server has time for retransmissions") {
   servers.distance = 600ms;
+  current->responds_to_pings = false;
   auto write = call("PUT");
   world.pass(3 * servers.distance);
   CHECK(current->probes == 0);

@@ -54,8 +54,10 @@ TEST_CASE("a recovery skips the lost indexes, and keeps the change history") {
   for (int i = 0; i < 200; ++i)
     put(lost);
   const auto begins_after = survivor.journal.begins_after();
+  auto expected = model::recovered(*lost.identity, 12);
+  expected.recovered_at = 3;
   commit(survivor, model::generation_begin{20, 12, 11, noon});
-  CHECK(*survivor.identity == model::recovered(*lost.identity, 12));
+  CHECK(*survivor.identity == expected);
   CHECK(put(survivor) > put(lost));
   CHECK(survivor.journal.begins_after() == begins_after);
 }
@@ -63,7 +65,9 @@ TEST_CASE("a recovery skips the lost indexes, and keeps the change history") {
 TEST_CASE("a recovery of data without an ID descends from generation zero") {
   state survivor;
   commit(survivor, model::generation_begin{20, 12, 0, noon});
-  CHECK(*survivor.identity == model::cluster_identity{{20, 12}, {{0, 0}}});
+  CHECK(survivor.identity->id == model::generation_id{20, 12});
+  CHECK(survivor.identity->recovered_from ==
+        std::vector<model::generation_id>{{0, 0}});
 }
 
 TEST_CASE("indexes rise through repeated restores of one backup") {
