@@ -126,4 +126,7 @@ private:
 /// Searches the table of routes/table.cpp. A `request` has the result already.
 found_route find_route(std::string_view path);
 
+/// Whether the query parameter is a boolean that needs no value, as `recurse`.
+bool is_flag_parameter(std::string_view name);
+
 } // namespace praetor::http

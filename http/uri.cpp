@@ -273,6 +273,34 @@ method method_named(std::string_view text) {
   return method::other;
 }
 
+std::optional<bool> flag_value(std::string_view text) {
+  if (text.empty())
+    return true;
+  for (const auto* yes : {"1", "t", "true", "yes", "on"})
+    if (equals_ignoring_case(text, yes))
+      return true;
+  for (const auto* no : {"0", "f", "false", "no", "off"})
+    if (equals_ignoring_case(text, no))
+      return false;
+  return std::nullopt;
+}
+
+// Routes, other servers and Consul test only whether a flag is present, so a
+// false one leaves the target too.
+static void remove_false_flags(request& head) {
+  auto is_false = [](const auto& pair) {
+    return flag_value(pair.second) == false && is_flag_parameter(pair.first);
+  };
+  if (std::erase_if(head.query, is_false) == 0)
+    return;
+  head.raw_query.clear();
+  for (const auto& [name, value] : head.query)
+    head.raw_query += (head.raw_query.empty() ? "" : "&") + encode_query(name) +
+                      "=" + encode_query(value);
+  head.target.replace(head.target.find('?') + 1, std::string::npos,
+                      head.raw_query);
+}
+
 bool read_target(request& head) {
   auto parts = split_target(head.target);
   if (!parts || (parts->path == "*" && head.verb != method::options))
@@ -283,6 +311,8 @@ bool read_target(request& head) {
   head.raw_path = parts->path;
   head.raw_query = parts->query;
   head.query_malformed = !parse_query(parts->query, head.query);
+  if (!head.query_malformed)
+    remove_false_flags(head);
   // `datacenter` is an alias that overrides `dc`, except where agents resolve
   // tokens: there it names the datacenter whose rules they want.
   if (std::string alias(head.query_value("datacenter"));

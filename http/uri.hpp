@@ -42,6 +42,9 @@ std::string encode_path(std::string_view path);
 /// Encodes one key or value of a query; a space becomes '+'.
 std::string encode_query(std::string_view text);
 
+/// What the value of a flag in a query means, as clients spell it.
+std::optional<bool> flag_value(std::string_view text);
+
 /// Appends the decoded pairs and tells whether all were well-formed. Pairs
 /// are divided by '&' and ';'; broken ones and those beyond query_pairs_max
 /// are left out.

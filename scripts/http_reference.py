@@ -143,7 +143,9 @@ def reference(document: dict[str, Any]) -> str:
               for topic, rows in sections.items()]
     components = document["components"]
     parts.append(
-        "## Query parameters\n\nA flag needs no value: `?stale`.\n\n" + table(
+        "## Query parameters\n\nA flag needs no value: `?stale`. `false` or "
+        "`0` turns it off. A write with a value that is not a\nboolean gets "
+        "status 400.\n\n" + table(
             ["Parameter", "Type", "Description"],
             [[code([name]), "flag" if parameter.get("allowEmptyValue")
               else parameter["schema"]["type"], parameter["description"]]

@@ -129,7 +129,9 @@ struct call_handler {
 
   agent_reply operator()(const http::agent::deregister_service& asked) {
     if (!state().local.services.contains(asked.id))
-      return not_registered("service", asked.id);
+      return refuse_unknown_service(
+          self, asked.id, token,
+          refuse_command(unknown_local_id("service", asked.id)));
     auto sidecar = registered_sidecar(state().local, asked.id);
     return settle([&](auto whose) {
       if (!sidecar.empty())
@@ -228,9 +230,10 @@ struct call_handler {
 
   agent_reply operator()(const http::agent::service_maintenance& asked) {
     if (!state().local.services.contains(asked.id))
-      return answer_now(self,
-                        error_reply(404, "No service registered with ID \"" +
-                                             asked.id + "\""));
+      return refuse_unknown_service(
+          self, asked.id, token,
+          error_reply(404,
+                      "No service registered with ID \"" + asked.id + "\""));
     return maintain(asked.id, asked.enable, asked.reason);
   }
 
@@ -296,6 +299,15 @@ struct call_handler {
   }
 };
 
+// Null for other requests.
+const std::string* changed_service_id(const http::agent::request& request) {
+  if (const auto* removal =
+          std::get_if<http::agent::deregister_service>(&request))
+    return &removal->id;
+  const auto* change = std::get_if<http::agent::service_maintenance>(&request);
+  return change ? &change->id : nullptr;
+}
+
 // The only entry point of API requests, and thus the only ACL check.
 agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   auto& state = self->state;
@@ -304,8 +316,11 @@ agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   io::bill_message(handler.client());
   const auto resolved = resolve_shared_check(self, action);
   const auto& call = resolved ? *resolved : action.request;
-  if (auto denial = handler.refused(call))
-    return answer_now(self, denial);
+  if (auto denial = handler.refused(call)) {
+    const auto* id = denial->status == 404 ? changed_service_id(call) : nullptr;
+    return id ? refuse_unknown_service(self, *id, action.token, denial)
+              : answer_now(self, denial);
+  }
   if (auto reply = state.components.route(action))
     return *reply;
   state.core.act_for(action.by);
@@ -464,6 +479,7 @@ timed_agent_actor::behavior_type agent(agent_ptr self,
       [=](at::expire, std::uint64_t ticket) { on_pause_end(self, ticket); },
       [=](at::timeout, std::uint64_t ticket) {
         on_service_query_timeout(self->state, ticket);
+        on_owner_lookup_timeout(self->state, ticket);
       },
       [=](at::defaults) { on_defaults_poll(self); },
       [=](at::tick) { on_hold_timer(self); },

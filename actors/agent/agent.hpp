@@ -10,6 +10,7 @@
 #include "actors/agent/components.hpp"
 #include "actors/agent/context.hpp"
 #include "actors/agent/registration_memory.hpp"
+#include "actors/serving/http/own_api.hpp"
 #include "protocol/agent/core.hpp"
 #include "protocol/agent/failure_holds.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
@@ -42,6 +43,17 @@ struct proxy_defaults {
 
 /// Limits the blocking queries on local services, which outlast their clients.
 inline constexpr std::size_t service_queries_max = 65'536;
+
+/// The search for the node that has a service ID which this agent lacks.
+struct owner_lookup {
+  std::string id;
+  std::string token;
+  http::rendered_ptr fallback; // the response if no node is found
+  agent_reply promise;
+  std::uint64_t ticket = 0;
+  timer_id timeout{};
+  own_api api;
+};
 
 struct running_checker {
   health_checker_actor actor;
@@ -120,6 +132,7 @@ struct agent_state {
   std::map<agent::waiter, std::function<void(const std::string&)>> waiters;
   std::map<std::uint64_t, service_query> service_queries;
   fair_quota service_query_quota{service_queries_max};
+  std::unique_ptr<owner_lookup> pending_owner_lookup;
   /// Requests to leave the cluster, which are answered once the node has left.
   std::vector<agent_reply> leavers;
 };
@@ -199,6 +212,14 @@ void stop_following_containers(agent_ptr self);
 /// Deregisters an overdue instance, unless the floor of its service is holding.
 /// Its checker repeats the call every second.
 void on_retire(agent_ptr self, const std::string& service);
+
+// -- service_owner.cpp: the node that has an unknown service ID --------------
+
+/// Responds with an error that names the node, or else with `fallback`.
+agent_reply refuse_unknown_service(agent_ptr self, const std::string& id,
+                                   const std::string& token,
+                                   http::rendered_ptr fallback);
+void on_owner_lookup_timeout(agent_state& state, std::uint64_t ticket);
 
 // -- queries.cpp: reads of the local services and checks ---------------------
 

@@ -66,12 +66,8 @@ status expand_server_addresses(std::vector<std::string>& addresses) {
 status finish_auto_config_client(agent_config& config) {
   auto& settings = config.tls.auto_config;
   const std::string key = "auto_config.enabled";
-  if (config.server) {
-    config.warnings.push_back(
-        key + " cannot be set to true for server agents; it has no effect");
-    settings.enabled = false;
-    return {};
-  }
+  if (config.server)
+    return bad_input(key + " cannot be set to true for server agents");
   if (config.tls.auto_encrypt_tls)
     return bad_input(key + " and auto_encrypt.tls are mutually exclusive");
   // Otherwise any host could collect the intro token and configure the agent.
@@ -91,13 +87,10 @@ status finish_auto_config_client(agent_config& config) {
   if (!settings.intro_token.empty() && !settings.intro_token_file.empty())
     config.warnings.emplace_back("auto_config.intro_token_file is ignored, "
                                  "because an intro token is set");
-  std::erase_if(settings.ip_sans, [&](const std::string& address) {
-    if (parse_ip_address(address))
-      return false;
-    config.warnings.push_back("auto_config.ip_sans: \"" + address +
-                              "\" is ignored: it is not an IP address");
-    return true;
-  });
+  for (const auto& address : settings.ip_sans)
+    if (!parse_ip_address(address))
+      return bad_input("auto_config.ip_sans: \"" + address +
+                       "\" is not an IP address");
   return expand_server_addresses(settings.server_addresses);
 }
 
@@ -105,13 +98,9 @@ status finish_auto_config_client(agent_config& config) {
 
 status finish_auto_config(agent_config& config) {
   auto& settings = config.tls.auto_config;
-  // Earlier releases ignored the block, so the agent must still start.
   if (settings.authorization.enabled)
-    if (auto ok = check_auto_config_server(config); !ok) {
-      config.warnings.push_back(ok.failure().text +
-                                "; no intro token is accepted");
-      settings.authorization.enabled = false;
-    }
+    if (auto ok = check_auto_config_server(config); !ok)
+      return ok;
   return settings.enabled ? finish_auto_config_client(config) : status();
 }
 

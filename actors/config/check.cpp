@@ -116,12 +116,8 @@ status check_config_entries(agent_config& config) {
     auto entry = http::read_config_entry(config.config_entries[i]);
     if (!entry)
       return bad_input(where + entry.failure().text);
-    if (auto ok = check_entry(*entry); !ok)
-      return bad_input(where + ok.failure().text);
-    // Agents of earlier releases started with such entries. Proxies fail closed
-    // if they cannot enforce one.
     if (auto ok = http::validate_entry(*entry); !ok)
-      config.warnings.push_back(where + ok.failure().text);
+      return bad_input(where + ok.failure().text);
     if (auto warning = http::entry_warning(*entry); !warning.empty())
       config.warnings.push_back(where + warning);
   }
@@ -452,10 +448,10 @@ status check_proxies(agent_config& config) {
       return bad_input(where + fault);
     auto sidecar = read_sidecar(definition);
     auto& proxy = sidecar && *sidecar ? **sidecar : definition;
-    auto ok = http::check_written_proxy(*proxy.service.proxy);
-    fault = ok ? http::proxy_warning(proxy.service) : ok.failure().text;
-    if (!fault.empty())
-      config.warnings.push_back(where + fault);
+    if (auto ok = http::check_written_proxy(*proxy.service.proxy); !ok)
+      return bad_input(where + ok.failure().text);
+    if (auto warning = http::proxy_warning(proxy.service); !warning.empty())
+      config.warnings.push_back(where + warning);
   }
   return {};
 }

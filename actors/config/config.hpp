@@ -485,7 +485,9 @@ result<agent_config> load_config(const std::vector<std::string>& args,
 /// The same again, for a running agent: bad input leaves it as it was.
 result<agent_config> reload_config(const std::vector<std::string>& args);
 
-/// Checks what belongs to one host: the node's id and its certificates.
+/// The part of `check_host` that has the same result on every host.
+status check_portable(const agent_config& config);
+/// Also loads the certificates of this host.
 status check_host(const agent_config& config);
 
 /// What else keeps an agent from starting: access control and what its files

@@ -1,7 +1,6 @@
 // Reads a file's object by the table of settings. No decision is made here.
 
 #include "actors/config/definitions.hpp"
-#include "actors/config/fallbacks.hpp"
 #include "actors/config/settings.hpp"
 #include "http/json/key_hints.hpp"
 #include "protocol/base/strings.hpp"
@@ -78,7 +77,6 @@ status read_settings(const json::object& from, config_draft& into) {
     read_rows(rows, in, into);
   }
   std::ranges::move(log.warnings, std::back_inserter(into.config.warnings));
-  downgrade_block_errors(log, into.config);
   // Sorted, so that the same file always gives the same text.
   std::vector<std::string> errors;
   for (const auto& mismatch : log.wrong_types)

@@ -4,10 +4,10 @@
 
 #include "actors/config/auto_config.hpp"
 #include "actors/config/draft.hpp"
-#include "actors/config/fallbacks.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/own_interface.hpp"
 #include "actors/config/settings.hpp"
+#include "actors/config/values.hpp"
 #include "http/cloud/s3_location.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
@@ -142,7 +142,7 @@ void derive_settings(config_draft& draft) {
       draft.skip_leave_on_interrupt.value_or(config.server);
   resolve_tls_blocks(draft);
   derive_prefixes(draft);
-  replace_unusable_values(config);
+  check_single_values(draft);
   warn_of_idle_settings(draft);
 }
 

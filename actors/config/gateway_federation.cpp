@@ -25,18 +25,15 @@ const char* gateway_federation_obstacle(const agent_config& config) {
   return nullptr;
 }
 
-void drop_invalid_gateways(agent_config& config) {
-  std::erase_if(config.join.primary_gateways, [&](const std::string& entry) {
-    auto valid = http::cloud::is_auto_join(entry)
-                     ? http::cloud::check_auto_join(entry)
-                     : status();
-    if (entry.starts_with("{{"))
-      valid = bad_input("the address template yields no address");
-    if (!valid)
-      config.warnings.push_back("ignoring an entry of 'primary_gateways': " +
-                                valid.failure().text);
-    return !valid;
-  });
+status check_primary_gateways(agent_config& config) {
+  auto& entries = config.join.primary_gateways;
+  // This depends on the host's interfaces, and has caused a warning already.
+  std::erase_if(entries, [](const auto& one) { return one.starts_with("{{"); });
+  for (const auto& entry : entries)
+    if (http::cloud::is_auto_join(entry))
+      if (auto ok = http::cloud::check_auto_join(entry); !ok)
+        return bad_input("'primary_gateways': " + ok.failure().text);
+  return {};
 }
 
 } // namespace
@@ -44,7 +41,7 @@ void drop_invalid_gateways(agent_config& config) {
 status check_gateway_federation(agent_config& config) {
   const std::string setting =
       "'connect.enable_mesh_gateway_wan_federation=true'";
-  auto& is_enabled = config.connect.enable_mesh_gateway_wan_federation;
+  const bool is_enabled = config.connect.enable_mesh_gateway_wan_federation;
   const bool has_gateways = !config.join.primary_gateways.empty();
   const bool is_primary = config.primary_datacenter == config.datacenter;
   if (is_enabled && !config.connect.enabled)
@@ -56,18 +53,15 @@ status check_gateway_federation(agent_config& config) {
                      "secondary datacenter");
   if (!is_enabled) {
     if (has_gateways)
-      config.warnings.push_back(
-          "'primary_gateways' has no effect: it requires " + setting);
+      return bad_input("'primary_gateways' requires " + setting);
   } else if (const auto* obstacle = gateway_federation_obstacle(config)) {
-    is_enabled = false;
-    config.warnings.push_back(setting + " has no effect: it " + obstacle);
+    return bad_input(setting + " " + obstacle);
   } else if (!is_primary && !has_gateways) {
     config.warnings.emplace_back(
         "'primary_gateways' is empty: a new secondary datacenter cannot reach "
         "the primary without it");
   }
-  drop_invalid_gateways(config);
-  return {};
+  return check_primary_gateways(config);
 }
 
 } // namespace praetor::actors

@@ -58,13 +58,18 @@ status check_startup(const agent_config& config) {
   return {};
 }
 
-status check_host(const agent_config& config) {
+status check_portable(const agent_config& config) {
   if (auto done = check_intention_policy(config.default_intention_policy);
       !done)
     return done;
   if (auto done = check_node_id(config.node_id); !done)
     return done;
-  return check_tls(config);
+  return check_tls_versions(config);
+}
+
+status check_host(const agent_config& config) {
+  auto ok = check_portable(config);
+  return ok ? check_tls(config) : ok;
 }
 
 status check_runnable(const agent_config& config) {

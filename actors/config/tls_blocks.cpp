@@ -133,12 +133,11 @@ void resolve_tls_blocks(config_draft& draft) {
   auto& blocks = draft.tls;
   blocks.defaults.min_version = tls_version_or(
       blocks.defaults.min_version, tls_protocol_settings().min_version);
-  // Released versions of `validate` accept any value in tls.grpc, so that block
-  // is checked only at startup and on a reload, in `check_tls`.
   for (const auto& ok :
        {check_tls_ciphers("", blocks.defaults.cipher_suites),
         check_tls_block("tls.internal_rpc.", blocks.rpc.values),
-        check_tls_block("tls.https.", blocks.https.values)})
+        check_tls_block("tls.https.", blocks.https.values),
+        check_tls_block("tls.grpc.", blocks.grpc.values)})
     if (!ok)
       draft.bad_values.push_back(ok.failure().text);
   tls.rpc = resolve_tls_block(
@@ -155,14 +154,17 @@ void resolve_tls_blocks(config_draft& draft) {
   share_tls_files(draft.config);
 }
 
-status check_tls(const agent_config& config) {
+status check_tls_versions(const agent_config& config) {
   const auto& tls = config.tls;
-  for (const auto* protocol : {&tls.rpc, &tls.https})
+  for (const auto* protocol : {&tls.rpc, &tls.https, &tls.grpc})
     if (auto ok = check_tls_version("TLSMinVersion", protocol->min_version);
         !ok)
       return ok;
-  if (auto ok = check_tls_block("tls.grpc.", tls.grpc); !ok)
-    return ok;
+  return {};
+}
+
+status check_tls(const agent_config& config) {
+  const auto& tls = config.tls;
   if (auto files = read_rpc_tls_files(tls); !files)
     return files.failure();
   for (const auto& [block, protocol, is_used] :

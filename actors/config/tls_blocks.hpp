@@ -33,7 +33,8 @@ struct config_draft;
 /// Fills in `config.tls`, and adds errors to `bad_values`.
 void resolve_tls_blocks(config_draft& draft);
 
-/// Checks the TLS versions and loads the certificates of every protocol.
+status check_tls_versions(const agent_config& config);
+/// Loads the certificates of every protocol.
 status check_tls(const agent_config& config);
 
 } // namespace praetor::actors

@@ -47,6 +47,8 @@ result<agent_flags> read_words(const http::cli::validation& what) {
 status judge(const agent_config& config) {
   if (auto ok = check_startup(config); !ok)
     return ok;
+  if (auto ok = check_portable(config); !ok)
+    return ok;
   return check_runnable(config);
 }
 

@@ -2,6 +2,7 @@
 
 #include "http/cli/error_hints.hpp"
 #include "http/cli/examples.hpp"
+#include "http/cli/mistakes.hpp"
 #include "http/cli/output_format.hpp"
 #include "http/cli/terminal.hpp"
 #include "http/cli/text.hpp"
@@ -60,16 +61,6 @@ bool has_local_admin(const command& what) {
 bool is_for_local_agent(const command& what) {
   for (std::string_view path :
        {"doctor", "info", "leave", "maint", "members", "monitor", "reload"})
-    if (path == what.path)
-      return true;
-  return false;
-}
-
-// Their arguments include the flags of another program, or of the agent.
-bool passes_flags_on(const command& what) {
-  for (std::string_view path :
-       {"cluster init", "cluster join", "connect envoy", "exec",
-        "kubernetes server", "lock", "migrate host", "validate", "watch"})
     if (path == what.path)
       return true;
   return false;
@@ -174,9 +165,12 @@ std::optional<int> call::parse() {
     to.out << usage();
     return 0;
   }
-  auto parsed = flags.parse(words_);
+  auto parsed = flags.parse(words_, flag_position_of(what_));
   if (!parsed)
     return misuse(parsed.failure().text);
+  if (changes_something(what_))
+    if (auto mistake = find_mistake(what_, flags); !mistake.empty())
+      return misuse(mistake);
   if (format_ != "pretty" && !wants_json())
     return refuse("Unknown format: " + format_);
   return std::nullopt;
@@ -213,6 +207,9 @@ bool call::prints_hints() const {
 
 int call::refuse(const std::string& text) {
   to.err << terminal_text(text) << '\n';
+  if (client_ && changes_something(what_) && hints_->reports_doubt(text))
+    to.err << "The change may have been applied. Check that before you repeat "
+              "the command.\n";
   if (prints_hints()) {
     const auto denial = client::denial_in(text);
     if (is_token_not_found(denial) ||
@@ -235,35 +232,46 @@ void call::advise(const std::string& text) {
     to.err << printable(text) << '\n' << std::flush;
 }
 
-void call::warn_of_hidden_results() {
-  if (prints_hints() && hints_->may_be_filtered())
-    warn("ACLs may hide results from " + token_origin(how, client_->how()));
+bool call::is_in_doubt(const error& failure) const {
+  return hints_->reports_doubt(failure.text);
 }
 
-// The flag's value is not printed, because it may be a token.
-void call::warn_of_late_flag(bool has_failed) {
-  if (passes_flags_on(what_) || std::ranges::count(words_, "--") > 0 ||
-      (!has_failed && !has_read_arguments_))
+bool call::may_hide_results() const {
+  return hints_->may_be_filtered();
+}
+
+void call::warn_of_hidden_results() {
+  if (prints_hints() && hints_->may_be_filtered() && !has_warned_of_acls_)
+    warn_of_acls("ACLs may hide results from " +
+                 token_origin(how, client_->how()));
+}
+
+void call::warn_of_acls(const std::string& text) {
+  has_warned_of_acls_ = true;
+  warn(text);
+}
+
+// Values are not printed, because they may be tokens.
+void call::comment_on_read(bool has_failed) {
+  if (changes_something(what_))
     return;
-  for (const auto& word : flags.arguments()) {
-    auto name = word.substr(0, word.find('='));
-    if (!name.starts_with('-') ||
-        !flags.all().contains(name.substr(name.starts_with("--") ? 2 : 1)))
+  if (!has_failed && client_ && hints_->is_filtered())
+    warn_of_hidden_results();
+  const auto count = flags.arguments().size();
+  if (!has_failed && count > 0 && !has_read_arguments_)
+    return warn(
+        "ignored the last " +
+        (count == 1 ? "argument" : std::to_string(count) + " arguments") +
+        ": this command takes only flags, in the form -NAME=VALUE");
+  for (std::size_t i = 0; i < flags.first_literal(); ++i) {
+    const std::string name(flag_name_in(flags.arguments()[i]));
+    if (passes_flags_on(what_) || !flags.all().contains(name))
       continue;
-    auto text =
-        name +
-        " was read as an argument. Flags must precede the first argument.";
+    auto text = "-" + name +
+                " was read as an argument. Flags must precede the first "
+                "argument.";
     return has_failed ? advise(text) : warn(text);
   }
-}
-
-// The arguments are not printed, because they may include a token.
-void call::warn_of_ignored_arguments() {
-  auto count = flags.arguments().size();
-  if (count > 0 && !has_read_arguments_)
-    warn("ignored the last " +
-         (count == 1 ? "argument" : std::to_string(count) + " arguments") +
-         ": this command takes only flags, in the form -NAME=VALUE");
 }
 
 int call::say(const std::string& text) {

@@ -103,12 +103,19 @@ public:
   /// Prints a line on standard error if that is a terminal. It supplements an
   /// error that scripts compare as a whole.
   void advise(const std::string& text);
-  /// For an empty result: warns if ACLs may be the reason.
+  /// Whether the last request was a write that may have been applied although
+  /// it ended with this error. `refuse` says so itself.
+  bool is_in_doubt(const error& failure) const;
+  /// Whether ACLs may have removed results from the last response.
+  bool may_hide_results() const;
+  /// Warns if they may. That covers requests without a token, whose responses
+  /// do not tell.
   void warn_of_hidden_results();
-  /// Reports a flag that was read as an argument because it follows one.
-  void warn_of_late_flag(bool has_failed);
-  /// Warns of arguments that the command has never read.
-  void warn_of_ignored_arguments();
+  /// The same in the command's own words.
+  void warn_of_acls(const std::string& text);
+  /// After a command that only reads: reports results that ACLs have hidden,
+  /// and words that were ignored or read as arguments.
+  void comment_on_read(bool has_failed);
   /// Prints a line on standard output; returns exit code 0.
   int say(const std::string& text);
   bool wants_json() const { return format_ == "json"; }
@@ -147,6 +154,7 @@ private:
   bool help_;
   std::string format_ = "pretty";
   bool has_reported_ = false;
+  bool has_warned_of_acls_ = false;
   mutable bool has_read_arguments_ = false;
   std::optional<client::client> client_;
   std::shared_ptr<error_hints> hints_;

@@ -43,8 +43,7 @@ const command command_table[] = {
     {"acl binding-rule read", "Read a binding rule", "-id ID [options]",
      "Prints a binding rule.", connection::spaces, acl_rule_read},
     {"acl binding-rule update", "Update a binding rule", "-id ID [options]",
-     "Updates a binding rule. Unspecified fields keep their values, except "
-     "-bind-type, which defaults to service.",
+     "Updates a binding rule. Unspecified fields keep their values.",
      connection::spaces, acl_rule_update},
     {"acl bootstrap", "Bootstrap the ACL system", "[options] [FILE]",
      "Creates the initial management token, which has all permissions. The ACL "
@@ -143,7 +142,8 @@ const command command_table[] = {
      "Prints a token.", connection::spaces, acl_token_read},
     {"acl token update", "Update a token", "[options]",
      "Updates a token. The specified policies, roles and identities replace "
-     "the existing ones. The -append flags add to them instead.",
+     "the existing ones of their kind. The -append flags add to them instead. "
+     "Everything else keeps its value.",
      connection::spaces, acl_token_update},
     {"acl translate-rules", "Translate legacy ACL rules", "[options] TRANSLATE",
      "Translates legacy ACL rules to the current syntax. TRANSLATE is a string "
@@ -178,15 +178,13 @@ const command command_table[] = {
      connection::servers, changes},
     command_group("config", "Manage config entries"),
     {"config delete", "Delete a config entry",
-     "[options] -kind <config kind> -name <config name>",
+     "[options] -kind KIND -name NAME",
      "Deletes a config entry. Succeeds even if the entry does not exist.",
      connection::spaces, config_delete},
-    {"config list", "List the config entries of a kind",
-     "[options] -kind <config kind>",
+    {"config list", "List the config entries of a kind", "[options] -kind KIND",
      "Lists the names of all config entries of one kind.", connection::spaces,
      config_list},
-    {"config read", "Read a config entry",
-     "[options] -kind <config kind> -name <config name>",
+    {"config read", "Read a config entry", "[options] -kind KIND -name NAME",
      "Prints a config entry as JSON.", connection::spaces, config_read},
     {"config restore", "Restore an earlier version of a config entry",
      "[options] -kind=KIND -name=NAME -at=INDEX",

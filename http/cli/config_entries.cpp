@@ -164,6 +164,7 @@ int config_write(call& c) {
                   "-modify-index.");
   c.flags.number("modify-index", index,
                  "ModifyIndex that -cas compares against.");
+  c.flags.needs("modify-index", {"cas"});
   if (auto code = c.parse())
     return *code;
   if (c.arguments().size() != 1)
@@ -186,8 +187,6 @@ int config_write(call& c) {
     return c.refuse("Config entry not updated: " + which);
   if (auto& warning = got->headers["x-praetor-warning"]; !warning.empty())
     c.to.err << "Warning: " << warning << "\n";
-  if (index != 0 && !cas)
-    c.warn("-modify-index was ignored, because it requires -cas");
   return c.say("Config entry written: " + which);
 }
 

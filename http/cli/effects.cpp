@@ -70,43 +70,42 @@ bool is_absent(const client::client& api, client::request deletion) {
   return means_absent(read_for_check(api, std::move(deletion)));
 }
 
-void warn_of_unknown_accessor(call& c, const client::client& api,
-                              const std::string& id) {
-  auto token = client::json_body(read_token_by_secret(api, id));
-  if (!token) {
-    c.warn(
-        "a token with this accessor ID does not exist, so nothing was deleted");
-    return;
-  }
-  c.warn("nothing was deleted: this is the secret of a token that is still "
-         "valid. To delete it, run: " +
-         c.self.command +
-         " acl token delete -accessor-id=" + text_of(*token, "AccessorID"));
+std::string accessor_of_secret(const client::client& api,
+                               const std::string& secret) {
+  auto token = client::json_body(read_token_by_secret(api, secret));
+  return token ? text_of(*token, "AccessorID") : "";
 }
 
-void check_agent_token(call& c, const client::client& api,
-                       std::string_view type, const std::string& secret) {
+status check_agent_token(call& c, const client::client& api,
+                         std::string_view type, const std::string& secret) {
   if (secret.empty()) {
-    c.warn("the token is empty, so the agent no longer has one of this type");
-    return;
+    c.warn("the token is empty, so the agent will have none of this type");
+    return {};
   }
   const bool is_file = ::access(secret.c_str(), F_OK) == 0;
   // The servers do not know the recovery token.
   if (type == "agent_master" && !is_file)
-    return;
+    return {};
   auto response = read_token_by_secret(api, secret);
-  if (response && response->status == 200)
-    return;
+  // With status 401, ACLs are disabled, which the request itself reports.
+  if (response && (response->status == 200 || response->status == 401))
+    return {};
   if (is_file)
-    c.warn("the agent now uses the name of a file as its token. To use the "
-           "file's content, pass @" +
-           secret);
-  else if (means_absent(response))
-    c.warn("the agent now uses a token that does not exist (ACL not found). "
-           "Pass the token's SecretID, or @FILE to read it from a file.");
-  else
+    return bad_input("this is the name of a file. To use its content, pass @" +
+                     secret);
+  if (!means_absent(response)) {
     c.warn("failed to verify that the token exists: " +
            (response ? response->body : response.failure().text));
+    return {};
+  }
+  // Only accessor IDs may appear in a URL, which is logged.
+  for (const auto& token :
+       items_of(json_for_check(api, api.write("GET", "/v1/acl/tokens"))))
+    if (text_of(token, "AccessorID") == secret)
+      return bad_input("this is an accessor ID. Pass the token's SecretID.");
+  c.warn("the token does not exist (ACL not found). Pass the token's SecretID, "
+         "or @FILE to read it from a file.");
+  return {};
 }
 
 bool is_unknown_gossip_key(const client::client& api, const std::string& key) {

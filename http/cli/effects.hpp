@@ -1,8 +1,8 @@
 #pragma once
 
 // The API accepts some requests that have no effect, or a harmful one. These
-// checks let a command warn of that. They are best effort: the caller's token
-// may not permit them, and they never change the output or the exit code.
+// checks let a command refuse or warn. They are best effort, because the
+// caller's token may not permit them.
 
 #include "http/cli/call.hpp"
 
@@ -11,12 +11,13 @@ namespace praetor::http::cli {
 /// Whether the record that a request would delete is known not to exist.
 bool is_absent(const client::client& api, client::request deletion);
 
-/// For an accessor ID that does not exist, and may be a secret.
-void warn_of_unknown_accessor(call& c, const client::client& api,
-                              const std::string& id);
-/// `type` is the API's name for the agent token.
-void check_agent_token(call& c, const client::client& api,
-                       std::string_view type, const std::string& secret);
+/// Empty unless a token is known to have this secret.
+std::string accessor_of_secret(const client::client& api,
+                               const std::string& secret);
+/// Fails for the name of a file and for an accessor ID. A token that does not
+/// exist yet causes a warning. `type` is the API's name for the agent token.
+status check_agent_token(call& c, const client::client& api,
+                         std::string_view type, const std::string& secret);
 
 /// Whether it is known that no member has the gossip key.
 bool is_unknown_gossip_key(const client::client& api, const std::string& key);

@@ -7,6 +7,8 @@
 #include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 namespace praetor::http::cli {
@@ -38,6 +40,29 @@ bool header_starts_with(const client::response& response, const char* name,
                         std::string_view prefix) {
   auto header = response.headers.find(name);
   return header != response.headers.end() && header->second.starts_with(prefix);
+}
+
+// The API sends only a status and a text, so these are parts of the texts of
+// `errc::in_doubt`, and of Consul's for the same causes.
+constexpr auto doubtful_failures = std::to_array<std::string_view>(
+    {"been applied", "was applied", "was executed", "committing log",
+     "did not respond", "before it responded", "no longer the leader",
+     "shutting down", "i/o deadline reached"});
+
+bool leaves_doubt(const client::exchange& exchange) {
+  using kind = client::transport_fault;
+  if (exchange.sent.method == "GET")
+    return false;
+  if (!exchange.failure.empty())
+    return exchange.fault == kind::closed || exchange.fault == kind::none;
+  const auto& response = exchange.received;
+  // A proxy in front of the agent sends these two.
+  if (response.status == 502 || response.status == 504)
+    return true;
+  return response.status >= 500 &&
+         std::ranges::any_of(doubtful_failures, [&](std::string_view part) {
+           return response.body.find(part) != std::string::npos;
+         });
 }
 
 } // namespace
@@ -154,9 +179,11 @@ std::string error_hints::for_rejection(const client::exchange& exchange) const {
 void error_hints::observe(const client::exchange& exchange) {
   const auto& response = exchange.received;
   const std::scoped_lock guard(mutex_);
+  is_in_doubt_ = leaves_doubt(exchange);
+  is_filtered_ = response.headers.contains("x-consul-results-filtered-by-acls");
   // Responses to anonymous requests do not reveal that they are filtered.
   may_be_filtered_ =
-      response.headers.contains("x-consul-results-filtered-by-acls") ||
+      is_filtered_ ||
       (used_.token.empty() && used_.admin_token.empty() &&
        header_starts_with(response, "x-consul-default-acl-policy", "deny"));
   failure_ = exchange.failure;
@@ -180,6 +207,16 @@ std::string error_hints::take(std::string_view message) {
     return {};
   previous_hint_ = hint_;
   return printable(hint_);
+}
+
+bool error_hints::reports_doubt(std::string_view message) {
+  const std::scoped_lock guard(mutex_);
+  return is_in_doubt_ && message.find(failure_) != std::string_view::npos;
+}
+
+bool error_hints::is_filtered() {
+  const std::scoped_lock guard(mutex_);
+  return is_filtered_;
 }
 
 bool error_hints::may_be_filtered() {

@@ -29,6 +29,11 @@ public:
 
   /// Whether ACLs may have removed results from the last response.
   bool may_be_filtered();
+  /// Whether the last response says so.
+  bool is_filtered();
+  /// Whether `message` reports the failure of the last request, and that was a
+  /// write which may have been applied.
+  bool reports_doubt(std::string_view message);
 
 private:
   std::string address() const;
@@ -44,6 +49,8 @@ private:
   std::string hint_;
   std::string previous_hint_;
   bool may_be_filtered_ = false;
+  bool is_filtered_ = false;
+  bool is_in_doubt_ = false;
 };
 
 } // namespace praetor::http::cli

@@ -4,8 +4,10 @@
 #include "http/options.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/suggestion.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace praetor::http::cli {
@@ -55,7 +57,8 @@ flag number_flag(Number& to, std::string help) {
   };
   return {.help = std::move(help),
           .placeholder = std::is_signed_v<Number> ? "int" : "uint",
-          .set = set};
+          .set = set,
+          .has_one_value = true};
 }
 
 template <class Bool>
@@ -67,7 +70,10 @@ flag boolean_flag(Bool& to, std::string help) {
     to = *value;
     return {};
   };
-  return {.help = std::move(help), .is_boolean = true, .set = set};
+  return {.help = std::move(help),
+          .is_boolean = true,
+          .set = set,
+          .has_one_value = true};
 }
 
 template <class Text>
@@ -76,10 +82,20 @@ flag text_flag(Text& to, std::string help) {
     to = text;
     return {};
   };
-  return {.help = std::move(help), .placeholder = "string", .set = set};
+  return {.help = std::move(help),
+          .placeholder = "string",
+          .set = set,
+          .has_one_value = true};
 }
 
 } // namespace
+
+std::string_view flag_name_in(std::string_view word) {
+  if (!word.starts_with('-'))
+    return {};
+  word.remove_prefix(word.starts_with("--") ? 2 : 1);
+  return word.substr(0, word.find('='));
+}
 
 void flag_set::add(const std::string& name, flag what) {
   PRAETOR_ASSERT(!name.empty() && name[0] != '-');
@@ -136,7 +152,10 @@ void flag_set::duration(const std::string& name, span& to, std::string help) {
     to = *value;
     return {};
   };
-  add(name, {.help = std::move(help), .placeholder = "duration", .set = set});
+  add(name, {.help = std::move(help),
+             .placeholder = "duration",
+             .set = set,
+             .has_one_value = true});
 }
 
 void flag_set::pairs(const std::string& name,
@@ -159,13 +178,58 @@ void flag_set::reject(std::string pattern, std::string reason,
       {std::move(pattern), std::move(reason), std::move(allowed_value)});
 }
 
+void flag_set::needs(std::string name, std::vector<std::string> any_of) {
+  relations_.push_back({std::move(name), std::move(any_of), true});
+}
+
+void flag_set::excludes(std::string name, std::vector<std::string> others) {
+  relations_.push_back({std::move(name), std::move(others), false});
+}
+
+bool flag_set::rejection::matches(std::string_view name) const {
+  auto star = pattern.find('*');
+  return name.substr(0, star) == pattern.substr(0, star);
+}
+
+bool flag_set::knows(std::string_view name) const {
+  return flags_.contains(std::string(name)) ||
+         std::ranges::any_of(rejections_, [&](const rejection& unsupported) {
+           return unsupported.matches(name);
+         });
+}
+
+bool flag_set::was_given(std::string_view name) const {
+  return std::ranges::count(given_, name, &given_flag::name) > 0;
+}
+
+bool flag_set::is_in_effect(std::string_view name) const {
+  return std::ranges::any_of(given_, [&](const given_flag& one) {
+    return one.name == name && (!flags_.at(one.name).is_boolean ||
+                                parse_bool(one.value).value_or(false));
+  });
+}
+
+std::string flag_set::broken_relation() const {
+  for (const auto& [name, others, is_needed] : relations_) {
+    if (!is_in_effect(name))
+      continue;
+    auto other = std::ranges::find_if(
+        others, [this](const auto& one) { return is_in_effect(one); });
+    if (is_needed && other == others.end())
+      return "The flag -" + name + " requires -" + join_with(others, " or -");
+    if (!is_needed && other != others.end())
+      return "The flag -" + name + " cannot be combined with -" + *other;
+  }
+  return {};
+}
+
 status
 flag_set::check_undeclared(const std::string& name,
                            const std::optional<std::string>& value) const {
-  for (const auto& [pattern, reason, allowed_value] : rejections_) {
-    auto star = pattern.find('*');
-    if (name.substr(0, star) != pattern.substr(0, star))
+  for (const auto& unsupported : rejections_) {
+    if (!unsupported.matches(name))
       continue;
+    const auto& [pattern, reason, allowed_value] = unsupported;
     if (!allowed_value.empty() && (value == allowed_value || value == ""))
       return {};
     return bad_input("The flag -" + name + " is not supported: " + reason);
@@ -197,10 +261,12 @@ status flag_set::take(const std::string& word,
   const auto& what = found->second;
   if (!value && what.is_boolean)
     value = "true";
+  const bool is_separate = !value;
   if (!value && next < words.size())
     value = words[next++];
   if (!value)
     return bad_input("flag needs an argument: -" + name);
+  given_.push_back({name, *value, is_separate});
   auto set = what.set(*value);
   if (set)
     return {};
@@ -211,19 +277,27 @@ status flag_set::take(const std::string& word,
                    set.failure().text);
 }
 
-status flag_set::parse(const std::vector<std::string>& words) {
+status flag_set::parse(const std::vector<std::string>& words,
+                       flag_position position) {
+  given_.clear();
+  arguments_.clear();
   std::size_t next = 0;
   while (next < words.size()) {
-    const auto& word = words[next];
-    if (word.size() < 2 || word[0] != '-')
+    const auto& word = words[next++];
+    const bool may_be_flag =
+        arguments_.empty() || position == flag_position::anywhere;
+    if (word == "--" &&
+        (may_be_flag || (position == flag_position::first_with_late_end &&
+                         next < words.size())))
       break;
-    ++next;
-    if (word == "--")
-      break;
-    if (auto taken = take(word, words, next); !taken)
+    if (!may_be_flag || word.size() < 2 || word[0] != '-')
+      arguments_.push_back(word);
+    else if (auto taken = take(word, words, next); !taken)
       return taken;
   }
-  arguments_.assign(words.begin() + static_cast<std::ptrdiff_t>(next),
+  first_literal_ = arguments_.size();
+  arguments_.insert(arguments_.end(),
+                    words.begin() + static_cast<std::ptrdiff_t>(next),
                     words.end());
   return {};
 }

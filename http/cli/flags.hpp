@@ -24,8 +24,25 @@ struct flag {
   bool is_connection = false; // shown under the options of the HTTP API
   /// Takes a value; the error is the reason alone.
   std::function<status(const std::string&)> set;
-  bool is_for_agent = false; // shown after the command's own options
+  bool is_for_agent = false;  // shown after the command's own options
+  bool has_one_value = false; // a repetition would replace the value
 };
+
+struct given_flag {
+  std::string name;
+  std::string value;
+  bool is_separate = false; // the value was the next word
+};
+
+enum class flag_position : unsigned char {
+  first,
+  /// As `first`, but `--` may also stand between the arguments.
+  first_with_late_end,
+  anywhere,
+};
+
+/// "NAME" of "-NAME", "--NAME" and "-NAME=VALUE"; empty for any other word.
+std::string_view flag_name_in(std::string_view word);
 
 class flag_set {
 public:
@@ -49,9 +66,24 @@ public:
   void reject(std::string pattern, std::string reason,
               std::string allowed_value = {});
 
+  /// These two declare what `broken_relation` checks. A boolean flag counts
+  /// only if it is true.
+  void needs(std::string name, std::vector<std::string> any_of);
+  void excludes(std::string name, std::vector<std::string> others);
+
   /// Reads the flags and leaves the arguments; the error is Go's first line,
   /// such as "flag provided but not defined: -x".
-  status parse(const std::vector<std::string>& words);
+  status parse(const std::vector<std::string>& words,
+               flag_position position = flag_position::first);
+
+  const std::vector<given_flag>& given() const { return given_; }
+  bool was_given(std::string_view name) const;
+  /// Whether the name is that of a declared or an unsupported flag.
+  bool knows(std::string_view name) const;
+  /// The error about flags that lack or contradict another, or nothing.
+  std::string broken_relation() const;
+  /// The position of the first argument after `--`; without one, their number.
+  std::size_t first_literal() const { return first_literal_; }
 
   const std::vector<std::string>& arguments() const { return arguments_; }
   const std::map<std::string, flag>& all() const { return flags_; }
@@ -65,8 +97,16 @@ private:
     std::string pattern;
     std::string reason;
     std::string allowed_value;
+
+    bool matches(std::string_view name) const;
+  };
+  struct relation {
+    std::string name;
+    std::vector<std::string> others;
+    bool is_needed = false;
   };
 
+  bool is_in_effect(std::string_view name) const;
   status check_undeclared(const std::string& name,
                           const std::optional<std::string>& value) const;
   status take(const std::string& word, const std::vector<std::string>& words,
@@ -74,7 +114,10 @@ private:
 
   std::map<std::string, flag> flags_;
   std::vector<rejection> rejections_;
+  std::vector<relation> relations_;
+  std::vector<given_flag> given_;
   std::vector<std::string> arguments_;
+  std::size_t first_literal_ = 0;
 };
 
 /// A new line, "Did you mean PREFIXNAME?", if one of the names resembles what

@@ -202,9 +202,7 @@ int run(const std::vector<std::string>& arguments, const streams& to,
     err_filter.emplace(to.err);
   call c(*found, std::move(words), help, to, self, config, node);
   int code = found->run(c);
-  if (code == 0)
-    c.warn_of_ignored_arguments();
-  c.warn_of_late_flag(code != 0);
+  c.comment_on_read(code != 0);
   to.out.flush();
   to.err.flush();
   return code;

@@ -17,6 +17,9 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
+constexpr const char* no_service_in_files =
+    "Error: the files have no service or services block";
+
 struct registration {
   std::string name;
   std::string id;
@@ -127,7 +130,7 @@ int register_all(call& c, const std::vector<json::value>& all) {
   if (api == nullptr)
     return 1;
   if (all.empty())
-    c.warn("the files define no service, so nothing was registered");
+    return c.refuse(no_service_in_files);
   for (const auto& service : all) {
     auto ask = api->write("PUT", "/v1/agent/service/register");
     ask.body = compact(service) + "\n";
@@ -158,11 +161,12 @@ int services_register(call& c) {
   if (by_files && !(r.name.empty() && r.id.empty()))
     return c.refuse(
         "Service registration requires arguments or -id, not both.");
+  if (by_files && r != registration())
+    return c.misuse("Flags that describe the service cannot be combined with a "
+                    "file. Put their values into the file.");
   if (by_files) {
     auto all =
         read_service_files(c.arguments(), c.to.err, c.node.check_services);
-    if (all && r != registration())
-      c.warn("flags that describe the service are ignored with a file");
     return all ? register_all(c, *all) : c.refuse("Error", all);
   }
   if (!r.socket_path.empty() && (r.port != 0 || !r.address.empty()))
@@ -192,7 +196,7 @@ int services_deregister(call& c) {
       return c.refuse("Error", found);
     all = *found;
     if (all.empty())
-      c.warn("the files define no service, so nothing was deregistered");
+      return c.refuse(no_service_in_files);
   }
   auto* api = c.connect();
   if (api == nullptr)

@@ -136,6 +136,7 @@ int tls_ca_create(call& c) {
   c.flags.texts("additional-name-constraint", names,
                 "Additional DNS name that the CA can sign for. Requires "
                 "-name-constraint.");
+  c.flags.needs("additional-name-constraint", {"name-constraint"});
   std::string common_name;
   std::string cluster_id;
   c.flags.text("common-name", common_name,
@@ -164,9 +165,6 @@ int tls_ca_create(call& c) {
   asked.common_name = common_name;
   if (!cluster_id.empty())
     asked.uri = "spiffe://" + cluster_id + "." + domain;
-  if (!is_limited && !names.empty())
-    c.warn("the CA can sign for any name: -additional-name-constraint requires "
-           "-name-constraint");
   if (is_limited) {
     asked.names = std::move(names);
     asked.names.push_back(domain);

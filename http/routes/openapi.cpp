@@ -1,6 +1,7 @@
 #include "http/routes/openapi.hpp"
 
 #include "http/json/write.hpp"
+#include "http/route_policy.hpp"
 #include "http/routes/openapi_schemas.hpp"
 #include "http/routes/routes.hpp"
 
@@ -12,7 +13,7 @@ namespace {
 
 struct parameter {
   std::string_view name;
-  std::string_view type; // "flag": its mere presence counts
+  std::string_view type; // "flag": a boolean that is true without a value
   std::string_view meaning;
 };
 
@@ -441,6 +442,12 @@ void write_components(json_writer& json) {
 }
 
 } // namespace
+
+bool is_flag_parameter(std::string_view name) {
+  return std::ranges::any_of(parameters, [name](const parameter& one) {
+    return one.name == name && one.type == "flag";
+  });
+}
 
 std::string openapi_document(bool pretty) {
   std::string out;

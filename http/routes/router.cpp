@@ -199,6 +199,12 @@ std::optional<action> objection(const request& from, const node_context& node,
     return refuse(413, ok.failure().text);
   if (from.query_malformed)
     return reply(empty_reply(500));
+  // As in Consul, a read takes any other value for true.
+  if (from.verb != method::get)
+    for (const auto& [name, value] : from.query)
+      if (!flag_value(value) && is_flag_parameter(name))
+        return refuse(400,
+                      "Invalid value for ?" + name + ": must be true or false");
   if (!one.policy.has(trait::checks_method) && from.verb == method::options)
     return with_allow(empty_reply(200), one);
   if (!one.policy.has(trait::checks_method) && !allows(one, from.method_text))

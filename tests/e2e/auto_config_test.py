@@ -245,19 +245,15 @@ def _(binary, home):
             (client(auto_encrypt={"tls": True}), "auto_encrypt.tls"),
             (client(auto_config={"enabled": True}), "intro_token_file"),
             (client(auto_config={"enabled": True, "intro_token": "a"}),
-             "server_addresses")):
-        equal(node.launch().wait(), 1, cause)
-        contains(node.log(), cause)
-    for node, cause in (
+             "server_addresses"),
             (client(**site.settings), "client agents"),
             (site.server(cert_file="", key_file="", verify_incoming=False),
              "cert_file"),
             (authorizer(jwt_validation_pub_keys=[]), "exactly one of"),
             (authorizer(claim_assertions=[""]), "claim_assertions"),
             (authorizer(claim_assertions=["other == 1"]), "claim_assertions")):
-        node.launch().until_log("no intro token is accepted")
+        equal(node.launch().wait(), 1, cause)
         contains(node.log(), cause)
-        node.kill()
 
 
 if __name__ == "__main__":

@@ -81,8 +81,9 @@ def late_flag(binary):
     node = Node(binary).start()
     contains(on_terminal(node, "kv", "get", "a", "-recurse"),
              "-recurse was read as an argument")
-    contains(node.cli("kv", "put", "a", "-token=secret").ok().err,
-             "Warning: -token was read as an argument")
+    refusal = node.cli("kv", "put", "a", "-token=secret").err
+    contains(refusal, "-token must precede the first argument")
+    equal("secret" in refusal, False, refusal)
     equal(node.cli("kv", "put", "--", "a", "-token=secret").ok().err, "")
 
 

@@ -46,7 +46,7 @@ class Host(Node):
 
     def scrape_config(self, hosts, ca_file=""):
         def complete():
-            text = self.as_owner("cluster", "scrape-config",
+            text = self.as_owner("cluster", "scrape-config", "-discover=false",
                                  f"-write-ca={ca_file}").ok().out
             return text.count("targets") == hosts and text
         return until("all hosts are in the catalog", complete)

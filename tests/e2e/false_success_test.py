@@ -34,13 +34,24 @@ def commands(binary, home):
     (home / "empty.json").write_text("{}")
     (home / "web.hcl").write_text('service { name = "web" }')
     (home / "entry.hcl").write_text('Kind = "service-defaults" Name = "web"')
+    for command, error in (
+            (f"acl set-agent-token dns {home}/token", f"pass @{home}/token"),
+            (f"acl set-agent-token dns {accessor}", "is an accessor ID"),
+            (f"acl token delete -accessor-id={secret}", accessor),
+            (f"config write -modify-index=1 {home}/entry.hcl", "requires -cas"),
+            ("intention create -file", "at least one file"),
+            (f"services register {home}/empty.json", "no service"),
+            (f"services deregister {home}/empty.json", "no service"),
+            (f"services register -port=80 {home}/web.hcl", "with a file"),
+            ("operator autopilot set-config", "at least one setting")):
+        output = host.cli(*command.split())
+        equal((output.code, output.out), (1, ""), command)
+        contains(output.err, error)
     expect_warnings(host, [
         (f"join {site.first.address}", ""),
-        (f"acl set-agent-token dns {home}/token", f"pass @{home}/token"),
-        (f"acl set-agent-token dns {accessor}", ABSENT),
+        (f"acl set-agent-token dns {unknown}", ABSENT),
         (f"acl set-agent-token dns @{home}/token", ""),
         ("acl set-agent-token recovery anything", ""),
-        (f"acl token delete -accessor-id={secret}", f"-accessor-id={accessor}"),
         (f"acl token delete -accessor-id={accessor}", ""),
         (f"acl token delete -accessor-id={accessor}", ABSENT),
         (f"acl policy delete -id={unknown}", ABSENT),
@@ -52,26 +63,19 @@ def commands(binary, home):
         ("services export -name=web -consumer-peers=wset", ABSENT),
         ("peering delete -name=wset", ABSENT),
         ("peering delete -name=west", ""),
-        (f"config write -modify-index=1 {home}/entry.hcl", "requires -cas"),
+        (f"config write {home}/entry.hcl", ""),
         ("config delete -kind=service-defaults -name=web", ""),
         ("config delete -kind=service-defaults -name=web", ABSENT),
         ("config delete -kind=service-intentions -name=web", ABSENT),
-        ("intention create -file", "no intention was created"),
-        ("kv put -modify-index=1 a/b", "requires -cas"),
-        (f"kv put -session={unknown} a/c", "-session was ignored"),
+        ("kv put a/b", ""),
+        ("kv put a/c", ""),
         ("kv export a/", ""),
-        (f"kv export -token={site.reader} a/", "incomplete"),
-        ("kv delete a/", "use -recurse"),
+        ("members surplus", "ignored the last argument"),
         ("kv delete a/b", ""),
         ("kv delete -recurse a/", ""),
         ("kv delete -recurse a/", ABSENT),
         ("kv export a/", "empty"),
         (f"snapshot save {home}/saved", ""),
-        (f"services register {home}/empty.json", "nothing was registered"),
-        (f"services deregister {home}/empty.json", "nothing was deregistered"),
-        (f"services register -port=80 {home}/web.hcl", "ignored"),
-        ("maint -disable web", "ignored the last argument"),
-        ("operator autopilot set-config", "nothing was changed"),
         ("exec -wait=100ms true", "no node has acknowledged"),
         ("force-leave -prune worker", "has not failed")])
     for command in (f"intention delete {unknown}", "force-leave typo",

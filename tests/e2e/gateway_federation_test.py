@@ -302,14 +302,14 @@ def validation(binary, home):
             ({"server": False}, 1, "requires 'server = true'"),
             ({"datacenter": "dc1"}, 1, "in a secondary datacenter"),
             ({"connect": ENABLED | {"enabled": False}}, 1, "connect.enabled"),
-            ({"server": False, "primary_gateways": []}, 0, "'server = true'"),
-            ({"retry_join_wan": ["127.0.0.2"]}, 0, "is incompatible with"),
-            ({"node_name": "a/b"}, 0, "not contain '/'"),
-            ({"tls": {}}, 0, "requires TLS"),
-            ({"ports": {"serf_wan": -1}}, 0, "requires 'ports.serf_wan'"),
-            ({"connect": {}}, 0, "'primary_gateways' has no effect"),
+            ({"server": False, "primary_gateways": []}, 1, "'server = true'"),
+            ({"retry_join_wan": ["127.0.0.2"]}, 1, "is incompatible with"),
+            ({"node_name": "a/b"}, 1, "not contain '/'"),
+            ({"tls": {}}, 1, "requires TLS"),
+            ({"ports": {"serf_wan": -1}}, 1, "requires 'ports.serf_wan'"),
+            ({"connect": {}}, 1, "'primary_gateways' requires"),
             ({"primary_gateways": []}, 0, "'primary_gateways' is empty"),
-            ({"primary_gateways": ["provider=x"]}, 0, "ignoring an entry")):
+            ({"primary_gateways": ["provider=x"]}, 1, "'primary_gateways': ")):
         code, output = validate(changes)
         contains(output, message)
         equal(code, expected_code, output)

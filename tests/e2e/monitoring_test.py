@@ -153,7 +153,7 @@ def enrolled_hosts(binary, home):
     # Scripts append this line to the configuration that lists the hosts.
     for text in (server.scrape_config(2, home / "ca.pem")
                  + "rule_files: [alerts.yml]",
-                 server.as_owner("cluster", "scrape-config", "-discover",
+                 server.as_owner("cluster", "scrape-config",
                                  f"-write-ca={home}/ca.pem").ok().out):
         file.write_text("global: {scrape_interval: 2s}\n" + text.replace(
             "- url:", "- refresh_interval: 1s\n        url:"))

@@ -162,14 +162,14 @@ def warnings(binary, home):
     settings = {
         "raft_boltdb": {"NoFreelistSync": True}, "raft_prevote_disabled": True,
         "performance": {"grpc_keepalive_timeout": "20s"},
-        "dns_config": {"prefer_namespace": True, "recursor_strategy": "x"},
+        "dns_config": {"prefer_namespace": True},
         "service": {"name": "a", "port": 1, "connect": {"sidecar_service": {
             "proxy": {"expose": {"port": 1}}}}},
-        "locality": {"planet": "x"}, "tagged_addresses": {"lan": "127.0.0.9"},
-        "advertise_reconnect_timeout": "1m", "server_rejoin_age_max": "1s"}
+        "tagged_addresses": {"lan": "127.0.0.9"},
+        "server_rejoin_age_max": "1s"}
     (home / "a.json").write_text(json.dumps(settings))
     output = run(binary, "validate", str(home / "a.json"), "-dev").ok()
-    for key in [*settings, "prefer_namespace", "strategy"]:
+    for key in [*settings, "prefer_namespace"]:
         contains(output.out + output.err, key)
 
 

@@ -301,10 +301,11 @@ gauge_list collect_gauges(const agent_context& context,
     gauges.push_back({"xds.server.streams_catalog", load.streams});
     gauges.push_back({"xds.server.streams_waiting", load.waiting});
   }
-  auto state = context.published->state.newest();
   // A client agent's state has only its own records, which would be misleading.
-  add_state_gauges(context.config().server ? *state : storage::state(),
-                   context.unix_seconds(), gauges);
+  if (context.config().server) {
+    auto state = context.published->state.newest();
+    add_state_gauges(*state, context.unix_seconds(), gauges);
+  }
   add_member_gauges(lan, gauges);
   add_server_gauges(context, gauges);
   add_runtime_gauges(context, gauges);

@@ -95,6 +95,8 @@ private:
     auto token = storage::find_join_token(state, host->join_token_id);
     if (token && !options->keep_join_token &&
         model::check_usable(*token, survey.now)) {
+      if (auto ok = check_sole_user(*state.enrollment, *host); !ok)
+        return ok;
       revoked_token_ = token->id;
       commit(model::join_token_revoke{token->id}, nullptr);
       return {};
@@ -106,6 +108,25 @@ private:
     log_revocation(*host);
     update(trust, *next,
            http::render_revocation(*host, revoked_token_, action_.pretty));
+    return {};
+  }
+
+  // The fleet's replacements need a shared token, but a thief could use it too.
+  static status check_sole_user(const storage::enrollment_table& table,
+                                const model::host_record& host) {
+    for (const auto* hosts : {&table.hosts, &table.forgotten})
+      for (const auto& other : hosts->values(""))
+        if (other->join_token_id == host.join_token_id && other->id != host.id)
+          return fail(errc::conflict,
+                      host.node + " shares its join token with " + other->node +
+                          ". Nothing was revoked.\n"
+                          "To keep the token for new hosts, run:\n"
+                          "  praetor cluster revoke -keep-join-token " +
+                          host.node +
+                          "\nIf the host may be compromised, run:\n"
+                          "  praetor cluster token revoke " +
+                          host.join_token_id + "\n  praetor cluster revoke " +
+                          host.node);
     return {};
   }
 

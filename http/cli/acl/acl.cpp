@@ -60,6 +60,24 @@ result<json::value> find_record(const client::client& api, const acl_kind& kind,
   return record ? record : named(context, record.failure());
 }
 
+/// The API confirms the deletion of any unknown ID, so this explains an ID that
+/// is a record's secret or name. It is empty for any other.
+std::string other_identifier(const client::client& api, const acl_kind& kind,
+                             const std::string& id, bool is_absent) {
+  if (&kind == &acl_tokens) {
+    auto accessor = accessor_of_secret(api, id);
+    return accessor.empty() || accessor == id
+               ? ""
+               : "this is the secret of a token, which is still valid. To "
+                 "delete it, pass -accessor-id=" +
+                     accessor;
+  }
+  if (is_absent && (&kind == &acl_policies || &kind == &acl_roles) &&
+      id_of(api, kind, "", id))
+    return "this is its name. To delete it, pass -name instead of -id.";
+  return {};
+}
+
 } // namespace
 
 void sheet::line(std::string_view label, std::string_view value) {
@@ -233,6 +251,7 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
 
 int delete_record(call& c, const acl_kind& kind, const char* if_unspecified,
                   const std::string& id, const std::string& name) {
+  c.flags.excludes("id", {"name"});
   auto api =
       c.begin([&] { return id.empty() && name.empty() ? if_unspecified : ""; });
   if (!api)
@@ -245,12 +264,13 @@ int delete_record(call& c, const acl_kind& kind, const char* if_unspecified,
   auto subject = kind.noun + " " + health::quote(*key);
   auto request = api->write("DELETE", kind.path + "/" + *key);
   bool was_absent = is_absent(*api, request);
+  if (auto meant = other_identifier(*api, kind, *key, was_absent);
+      !meant.empty())
+    return c.refuse("Error deleting " + kind.noun + ": " + meant);
   auto done = api->call_ok(request);
   if (!done)
     return c.refuse("Error deleting " + subject, done);
-  if (was_absent && &kind == &acl_tokens)
-    warn_of_unknown_accessor(c, *api, *key);
-  else if (was_absent)
+  if (was_absent)
     c.warn(subject + " does not exist, so nothing was deleted");
   return c.say(capitalised(subject) + " deleted successfully");
 }

@@ -193,12 +193,13 @@ int acl_set_agent_token(call& c) {
              "replication, dns or config_file_service_registration.");
     return 1;
   }
+  if (auto ok = check_agent_token(c, *api, name, *token); !ok)
+    return c.refuse("Failed to set ACL token " + health::quote(words[0]), ok);
   auto ask = api->write("PUT", std::string("/v1/agent/token/") + name);
   ask.body = compact(json::object{{"Token", *token}}) + "\n";
   auto done = api->call_ok(ask);
   if (!done)
     return c.refuse("Failed to set ACL token " + health::quote(words[0]), done);
-  check_agent_token(c, *api, name, *token);
   return c.say("ACL token " + health::quote(words[0]) + " set successfully");
 }
 

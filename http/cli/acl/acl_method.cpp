@@ -46,18 +46,22 @@ struct method_settings {
             "TokenReview API.");
   }
 
-  /// Writes the flags into the method. With `replaces`, flags that are not
-  /// given empty their fields.
-  void apply(json::object& method, bool replaces) const {
-    auto put = [&](const char* name, const std::string& value) {
-      if (replaces || !value.empty())
-        method[name] = value;
+  /// Writes the flags that were given into the method.
+  status apply(const flag_set& flags, json::object& method) const {
+    if (lifetime < span{})
+      return bad_input("The value of -max-token-ttl must not be negative");
+    if (has_kubernetes() && method["Type"] != kubernetes)
+      return bad_input("The -kubernetes flags require the type kubernetes");
+    auto put = [&](const char* flag_name, const char* field,
+                   const std::string& value) {
+      if (flags.was_given(flag_name))
+        method[field] = value;
     };
-    put("DisplayName", display_name);
-    put("Description", description);
-    put("TokenLocality", locality);
-    if (lifetime.count() > 0)
-      method["MaxTokenTTL"] = format_duration(lifetime);
+    put("display-name", "DisplayName", display_name);
+    put("description", "Description", description);
+    put("token-locality", "TokenLocality", locality);
+    put("max-token-ttl", "MaxTokenTTL", format_duration(lifetime));
+    return {};
   }
 
   bool has_kubernetes() const {
@@ -147,7 +151,8 @@ int acl_method_create(call& c) {
   if (api == nullptr)
     return 1;
   json::object method{{"Type", type}, {"Name", name}};
-  given.apply(method, true);
+  if (auto ok = given.apply(c.flags, method); !ok)
+    return c.refuse(ok.failure().text);
   if (auto ok = read_config(c, given, true, method); !ok)
     return c.refuse(ok.failure().text);
   if (type == kubernetes) {
@@ -195,7 +200,8 @@ int acl_method_update(call& c) {
   json::object method{{"Name", name}, {"Type", text_of(*old, "Type")}};
   if (!replaces)
     method = old->get_object();
-  given.apply(method, replaces);
+  if (auto ok = given.apply(c.flags, method); !ok)
+    return c.refuse(ok.failure().text);
   if (auto ok = read_config(c, given, false, method); !ok)
     return c.refuse(ok.failure().text);
   if (is_kubernetes && replaces)

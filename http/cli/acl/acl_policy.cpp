@@ -71,6 +71,7 @@ int acl_policy_create(call& c) {
   c.flags.boolean(
       "token-secret", is_secret,
       "Treat -from-token as a secret ID instead of an accessor ID.");
+  c.flags.needs("token-secret", {"from-token"});
   c.flags.texts(
       "valid-datacenter", datacenters,
       "Datacenter in which the policy is valid. Defaults to all datacenters.");

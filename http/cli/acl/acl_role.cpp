@@ -94,7 +94,7 @@ int acl_role_update(call& c) {
     role = old->get_object();
   if (replaces || !name.empty())
     role["Name"] = name;
-  if (replaces || !description.empty())
+  if (replaces || c.flags.was_given("description"))
     role["Description"] = description;
   bool keeps = !replaces;
   if (auto ok = add_grants(*api, given, {keeps, keeps, keeps, keeps}, role);

@@ -26,9 +26,10 @@ struct rule_settings {
 
   /// Sets `BindType` and `BindVars`. The server rejects a wrong combination.
   void bind(json::object& rule) const {
-    // The default type could never be valid with the name of a template.
-    if (type ? !type->empty() : rule["BindType"] != model::template_bind_type)
-      rule["BindType"] = type.value_or("service");
+    if (type && !type->empty())
+      rule["BindType"] = *type;
+    else if (!rule.contains("BindType"))
+      rule["BindType"] = "service";
     if (!variables.empty())
       rule["BindVars"] = variables;
     else if (rule["BindType"] != model::template_bind_type)
@@ -43,8 +44,7 @@ struct rule_settings {
             "match. Without a selector, the rule applies to every login.");
     to.text("bind-type", type,
             "Type of the binding: service, node, role, policy or "
-            "templated-policy. Defaults to "
-            "service.");
+            "templated-policy. A new rule defaults to service.");
     to.text(
         "bind-name", name,
         "Name of the service, node, role, policy or template to bind. ${...} "
@@ -125,7 +125,7 @@ int acl_rule_update(call& c) {
                     {"AuthMethod", text_of(*old, "AuthMethod")}};
   if (!replaces)
     rule = old->get_object();
-  if (replaces || !given.description.empty())
+  if (replaces || c.flags.was_given("description"))
     rule["Description"] = given.description;
   given.bind(rule);
   if (!given.name.empty())

@@ -17,6 +17,7 @@ constexpr const char* token_id_help =
 void declare_accessor(flag_set& flags, std::string& id) {
   flags.text("accessor-id", id, token_id_help);
   flags.text("id", id, "Older name of -accessor-id.");
+  flags.excludes("id", {"accessor-id"});
 }
 
 void declare_merges(flag_set& flags, kept_grants& kept) {
@@ -32,11 +33,42 @@ void declare_merges(flag_set& flags, kept_grants& kept) {
       "Add to the existing node identities instead of replacing them.");
 }
 
-// Without `keeps_links`, the kinds of links that no flag mentions are removed.
-// Consul always removes such identities; an update that replaces nothing
-// preserves them here.
+// The kinds of links that no flag replaces.
+kept_grants with_unnamed(kept_grants kept, const grants& replacing) {
+  kept.policies |= !replacing.has_policies();
+  kept.roles |= !replacing.has_roles();
+  kept.services |= replacing.services.empty();
+  kept.nodes |= replacing.nodes.empty();
+  return kept;
+}
+
+// In Consul's form with -id, a script revokes links by omitting them. It must
+// not succeed if they stay.
+status check_omitted_links(const json::value& token, const grants& replacing,
+                           const grants& appended, kept_grants merged,
+                           bool adds_links) {
+  const auto unnamed = with_unnamed({}, replacing);
+  const bool omits_identities = !adds_links || !replacing.empty();
+  for (const auto& [field, is_omitted] :
+       {std::pair("Policies",
+                  unnamed.policies && !merged.policies && !adds_links),
+        std::pair("Roles", unnamed.roles && !merged.roles && !adds_links),
+        std::pair("ServiceIdentities", unnamed.services && !merged.services &&
+                                           omits_identities &&
+                                           appended.services.empty()),
+        std::pair("NodeIdentities", unnamed.nodes && !merged.nodes &&
+                                        omits_identities &&
+                                        appended.nodes.empty())})
+    if (is_omitted && !items_of(member_of(token, field)).empty())
+      return bad_input(std::string("The token has ") + field +
+                       " that no flag names. Nothing was changed.\nTo keep "
+                       "them, use -accessor-id instead of -id. To remove them, "
+                       "add -no-merge.");
+  return {};
+}
+
 status update_grants(const client::client& api, const grants& replacing,
-                     const grants& appended, kept_grants kept, bool keeps_links,
+                     const grants& appended, const kept_grants& kept,
                      json::object& token) {
   if ((replacing.has_policies() && appended.has_policies()) ||
       (replacing.has_roles() && appended.has_roles()) ||
@@ -44,12 +76,6 @@ status update_grants(const client::client& api, const grants& replacing,
       (!replacing.nodes.empty() && !appended.nodes.empty()))
     return bad_input("Cannot combine a flag that replaces policies, roles or "
                      "identities with its -append- variant");
-  if (keeps_links) {
-    kept.policies |= !replacing.has_policies();
-    kept.roles |= !replacing.has_roles();
-    kept.services |= replacing.empty() || !appended.services.empty();
-    kept.nodes |= replacing.empty() || !appended.nodes.empty();
-  }
   auto ok = add_grants(api, replacing, kept, token);
   return ok ? add_grants(api, appended, {true, true, true, true}, token) : ok;
 }
@@ -114,6 +140,8 @@ int acl_token_create(call& c) {
   c.flags.duration("expires-ttl", lifetime,
                    "Time after which the token expires.");
   auto api = c.begin([&] {
+    if (lifetime < span{})
+      return "The value of -expires-ttl must not be negative";
     return given.empty() && templates.empty()
                ? "Cannot create a token without specifying -policy-name, "
                  "-policy-id, -role-name, -role-id, -service-identity, "
@@ -188,9 +216,19 @@ int acl_token_update(call& c) {
   appended.declare(c.flags, true, true);
   c.flags.text("accessor-id", id, token_id_help);
   c.flags.text("id", older_id,
-               "Older form of -accessor-id. Unless an -append or -replace flag "
-               "is given, it removes all policies, roles and identities that "
-               "are neither specified nor merged.");
+               "Older form of -accessor-id. It fails if the token has a kind "
+               "of links that is neither specified nor merged.");
+  c.flags.excludes("id", {"accessor-id"});
+  bool drops_links = false;
+  c.flags.boolean("no-merge", drops_links,
+                  "Remove all policies, roles, identities and templated "
+                  "policies that are not specified.");
+  for (const auto& [name, declared] : c.flags.all())
+    if (name.starts_with("append-"))
+      c.flags.excludes("no-merge", {name});
+  c.flags.excludes("no-merge",
+                   {"merge-policies", "merge-roles", "merge-service-identities",
+                    "merge-node-identities"});
   c.flags.text("description", description, "Description of the token.");
   declare_merges(c.flags, kept);
   c.flags.boolean("upgrade-legacy", renews,
@@ -215,11 +253,18 @@ int acl_token_update(call& c) {
     return c.refuse("Can't use -upgrade-legacy on a non-legacy token");
   if (renews)
     token.erase("Rules");
-  if (!description.empty())
+  if (c.flags.was_given("description"))
     token["Description"] = description;
-  // Scripts for earlier releases revoke links by omitting them.
-  bool keeps_links = !id.empty() || !appended.empty() || !templates.empty();
-  if (auto ok = update_grants(*api, given, appended, kept, keeps_links, token);
+  if (drops_links)
+    token.erase("TemplatedPolicies");
+  else if (id.empty())
+    if (auto ok = check_omitted_links(*old, given, appended, kept,
+                                      !appended.empty() || !templates.empty());
+        !ok)
+      return c.refuse(ok.failure().text);
+  if (auto ok =
+          update_grants(*api, given, appended,
+                        drops_links ? kept : with_unnamed(kept, given), token);
       !ok)
     return c.refuse(ok.failure().text);
   if (auto ok = templates.apply(token); !ok)

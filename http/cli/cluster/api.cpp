@@ -39,16 +39,12 @@ cluster_response(const client::client& api,
   return fail(errc::conflict, reason);
 }
 
-std::optional<int> parse_around_argument(call& c, std::string& argument) {
-  if (auto code = c.parse(); code || c.arguments().empty())
+std::optional<int> parse_with_argument(call& c, std::string& argument) {
+  if (auto code = c.parse())
     return code;
-  argument = c.arguments().front();
-  const std::vector<std::string> rest(c.arguments().begin() + 1,
-                                      c.arguments().end());
-  if (auto ok = c.flags.parse(rest); !ok)
-    return c.misuse(ok.failure().text);
-  if (!c.arguments().empty())
-    return c.misuse("Too many arguments (expected 1)");
+  if (auto excess = c.excess(1); !excess.empty())
+    return c.misuse(excess);
+  argument = c.arguments().empty() ? "" : c.arguments().front();
   return std::nullopt;
 }
 

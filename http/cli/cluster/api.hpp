@@ -19,7 +19,7 @@ result<boost::json::value>
 cluster_response(const client::client& api,
                  const result<client::response>& response);
 
-/// As `call::parse`, for an optional argument with flags on either side.
-std::optional<int> parse_around_argument(call& c, std::string& argument);
+/// As `call::parse`, for a command with one optional argument.
+std::optional<int> parse_with_argument(call& c, std::string& argument);
 
 } // namespace praetor::http::cli

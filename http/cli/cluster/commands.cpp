@@ -44,8 +44,6 @@ int join_token_create(call& c) {
                 "settings. Defaults to the current servers.");
   if (auto code = c.parse())
     return *code;
-  if (auto excess = c.excess(0); !excess.empty())
-    return c.misuse(excess);
   auto forget_after = ephemeral.forget_after();
   if (!forget_after)
     return c.misuse(forget_after.failure().text);
@@ -104,7 +102,7 @@ int join_token_list(call& c) {
 int join_token_revoke(call& c) {
   constexpr const char* context = "Failed to revoke the join token";
   std::string argument;
-  if (auto code = parse_around_argument(c, argument))
+  if (auto code = parse_with_argument(c, argument))
     return *code;
   auto id = argument_word(argument, c.to.in);
   if (!id)
@@ -164,9 +162,7 @@ int cluster_set_config(call& c) {
   std::string ttl;
   c.flags.text("certificate-ttl", ttl,
                "Lifetime of the hosts' certificates. Required.");
-  auto api = c.begin(
-      [&] { return ttl.empty() ? "Specify -certificate-ttl" : c.excess(0); },
-      context);
+  auto api = c.begin(required_flag(ttl, "Specify -certificate-ttl"), context);
   if (!api)
     return api.exit_code();
   auto done = call_cluster(*api, "PUT", "", {{"CertificateTTL", ttl}});
@@ -228,9 +224,9 @@ constexpr auto cluster_table = std::to_array<command>({
      "from cluster token generate, the servers create the cluster.",
      connection::none, cluster_join},
     {"cluster scrape-config", "Print a Prometheus configuration", "[options]",
-     "Prints a scrape configuration with all enrolled hosts, the CA and a "
+     "Prints a scrape configuration for all enrolled hosts, with the CA and a "
      "token that has only agent:read. The hosts need -enable-metrics.\nRun it "
-     "again after hosts (with -discover, only servers) or the CA have changed. "
+     "again after the servers or the CA have changed. "
      "The token stays the same.",
      connection::agent, cluster_scrape_config},
     {"cluster set-config", "Change the lifetime of certificates", "[options]",

@@ -277,8 +277,10 @@ int cluster_revoke(call& c) {
   c.flags.boolean(
       "yes", yes,
       "With -absent, revoke those hosts. Their join tokens stay valid.");
+  c.flags.needs("yes", {"absent"});
+  c.flags.excludes("absent", {"keep-join-token"});
   std::string name;
-  if (auto code = parse_around_argument(c, name))
+  if (auto code = parse_with_argument(c, name))
     return *code;
   if (name.empty() != absent)
     return c.misuse("Specify either NODE or -absent");
@@ -296,7 +298,9 @@ constexpr auto rotation_table = std::to_array<command>({
      "[options] NODE",
      "Revokes the host's certificate, ACL tokens and join token, closes its "
      "connections, and removes it from the catalog, Raft and the members. It "
-     "then rotates the gossip key and, for a server, the CA.",
+     "then rotates the gossip key and, for a server, the CA.\nIf other hosts "
+     "have used the same join token, and it is still valid, pass "
+     "-keep-join-token or run cluster token revoke first.",
      connection::agent, cluster_revoke},
     {"cluster rotate-ca", "Replace the CA and all agent certificates",
      "[options]",

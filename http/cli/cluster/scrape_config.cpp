@@ -154,23 +154,17 @@ int cluster_scrape_config(call& c) {
       "write-ca", ca_path,
       "File to write the CA to. Defaults to praetor-ca.pem. If it is empty, "
       "the CA is printed inline, which older releases of Prometheus reject.");
-  // Not the default, because scripts read the list of targets, and append their
-  // own rule_files, which Prometheus rejects as a repeated key.
-  bool discovers = false;
+  bool discovers = true;
   c.flags.boolean("discover", discovers,
                   "Let Prometheus ask the servers for the current hosts, and "
-                  "load alerts.yml with rule_files.");
-  auto api = c.begin([&] { return c.excess(0); });
+                  "load alerts.yml with rule_files. With -discover=false, the "
+                  "configuration lists today's hosts instead.");
+  auto api = c.begin();
   if (!api)
     return api.exit_code();
   auto cluster = call_cluster(*api, "GET", "");
   if (cluster && !truth_of(*cluster, "Enabled"))
     cluster = bad_input("the cluster was not set up with 'praetor cluster'");
-  if (cluster && discovers)
-    if (auto listed = fetch(*api, {.path = scrape_targets_path}); !listed)
-      return c.refuse(
-          "Failed to list the targets (-discover needs 0.6.0 or later)",
-          listed);
   auto hosts = cluster ? find_scrape_hosts(c, *api, *cluster, discovers)
                        : cluster.failure();
   auto ca = hosts ? scrape_ca_setting(*cluster, ca_path) : hosts.failure();
@@ -181,9 +175,6 @@ int cluster_scrape_config(call& c) {
     c.to.err << "Wrote " << ca_path << ". Copy it with the configuration.\n";
   if (discovers)
     c.to.out << "rule_files: [alerts.yml]\n";
-  else
-    c.to.err << "Pass -discover to follow new hosts, and to load the alerts "
-                "with rule_files.\n";
   // In Prometheus 2.42, service discovery has no default type of authorization.
   c.to.out << "scrape_configs:\n"
               "  - job_name: praetor\n"

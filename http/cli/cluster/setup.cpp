@@ -34,6 +34,7 @@ void declare_setup_flags(call& c, host_setup& setup) {
       setup.agent_flags.push_back(start + text);
       return status();
     };
+    declared.has_one_value = false; // as for the agent, the last one counts
     declared.is_for_agent = std::ranges::count(setup_flags_of_agent, name) == 0;
     if (name == "dev")
       c.flags.reject(name, "a development agent has no data directory");
@@ -104,7 +105,7 @@ int cluster_join(call& c) {
                    "without this flag, a script waits for 10s, and the unit "
                    "praetor-join continues.");
   std::string source;
-  if (auto code = parse_around_argument(c, source))
+  if (auto code = parse_with_argument(c, source))
     return *code;
   if (!source.empty() && !token_file.empty())
     return c.misuse("Specify either a token or -token-file");

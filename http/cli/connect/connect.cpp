@@ -72,7 +72,8 @@ status add_service(call& c, const exposure& what, const json::value& service,
       continue;
     c.say("Updating service definition for " + health::quote(what.service) +
           " on listener with port " + std::to_string(what.port));
-    one = service;
+    for (const auto& [field, value] : service.get_object())
+      one.get_object()[field] = value;
     return {};
   }
   services.get_array().push_back(service);

@@ -243,6 +243,7 @@ int intention_create(call& c) {
       "replace", replaces,
       "Replace an existing intention with the same source and destination.");
   c.flags.pairs("meta", meta, "Metadata to set on the intention.");
+  c.flags.excludes("file", {"allow", "deny", "meta"});
   if (auto code = c.parse())
     return *code;
   if (allows && denies)
@@ -252,13 +253,11 @@ int intention_create(call& c) {
                                         denies ? "deny" : "allow", meta);
   if (!all)
     return c.refuse("Error", all);
+  if (all->empty())
+    return c.misuse("The flag -file requires at least one file");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  if (all->empty())
-    c.warn("no file was given, so no intention was created");
-  else if (by_files && (allows || denies || !meta.empty()))
-    c.warn("-allow, -deny and -meta are ignored with -file");
   for (const auto& one : *all)
     if (int code = put_intention(c, *api, one, replaces); code != 0)
       return code;

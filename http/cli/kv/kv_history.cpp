@@ -4,6 +4,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/cli/kv/line_diff.hpp"
+#include "http/cli/kv/prefixes.hpp"
 #include "http/cli/text.hpp"
 #include "http/client/json.hpp"
 #include "http/options.hpp"
@@ -151,7 +152,7 @@ struct restore_options {
     if (cas != (modify_index != 0))
       return cas ? "Must specify -modify-index with -cas!"
                  : "Cannot specify -modify-index without -cas!";
-    return {};
+    return root_mistake(c.arguments());
   }
 
   client::request request(const client::client& api,
@@ -167,6 +168,20 @@ struct restore_options {
 };
 
 /// "Deleted app/x@41", where 41 is the version that gave way.
+result<std::vector<std::string>> keys_to_restore(const client::client& api,
+                                                 restore_options options,
+                                                 const std::string& prefix) {
+  options.dry_run = true;
+  auto plan =
+      client::json_or_explanation(api.call(options.request(api, prefix)));
+  if (!plan)
+    return plan.failure();
+  std::vector<std::string> keys;
+  for (const auto& change : items_of(member_of(*plan, "Changes")))
+    keys.push_back(text_of(change, "Key"));
+  return keys;
+}
+
 std::string restored_line(const json::value& change, bool is_dry_run) {
   auto action = text_of(change, "Action");
   auto replaced = number_of(change, "Replaced");
@@ -269,6 +284,7 @@ int kv_diff(call& c) {
 int kv_restore(call& c) {
   restore_options options;
   options.declare(c.flags);
+  prefix_guard guard(c, "recurse");
   auto api = c.begin([&] { return options.fault(c); });
   if (!api)
     return api.exit_code();
@@ -276,10 +292,19 @@ int kv_restore(call& c) {
   auto failed = [&](const std::string& why) {
     return c.refuse("Error! Did not restore " + printable(key) + ": " + why);
   };
+  if (options.recurse && !options.dry_run && guard.applies_to(key)) {
+    // The folder may exist only in the history.
+    auto keys = keys_to_restore(*api, options, key);
+    auto ok = keys ? guard.check(*api, key, {}, *keys) : status(keys.failure());
+    if (!ok)
+      return failed(ok.failure().text);
+  }
   auto got = api->call(options.request(*api, key));
   if (got && got->status == 404)
     return failed(no_versions);
   auto done = client::json_or_explanation(got);
+  if (!done && c.is_in_doubt(done.failure()))
+    return c.refuse("Error restoring " + printable(key), done);
   return done ? say_restored(c, options, *done) : failed(done.failure().text);
 }
 

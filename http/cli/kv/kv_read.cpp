@@ -35,6 +35,13 @@ result<json::value> fetch_keys(client::client& api, const std::string& key,
   return client::json_body_or(response, json::array());
 }
 
+// Unlike a listing, the read of one key reveals that a rule is missing.
+bool is_denied(const client::client& api, const std::string& prefix) {
+  auto response = api.call(
+      for_any_key(api.read("/v1/kv/" + (prefix.empty() ? "-" : prefix))));
+  return !response || response->status == 403;
+}
+
 struct entry {
   std::string key;
   std::string value; // decoded, unless base 64 was asked for
@@ -152,6 +159,9 @@ int kv_get(call& c) {
                     : fetch_keys(*api, key, recurse ? "recurse" : "");
   if (!found)
     return c.refuse("Error querying Consul agent", found);
+  // Without a token, hidden keys are only a guess, which scripts are spared.
+  if ((keys || recurse) && (*found == json::array() || is_terminal(c.to.err)))
+    c.warn_of_hidden_results();
   if (keys)
     return list_keys(c, *found);
   if (recurse)
@@ -165,15 +175,20 @@ int kv_export(call& c) {
     return api.exit_code();
   const auto& words = c.arguments();
   bool is_filtered = false;
-  auto found = fetch_keys(*api, plain_key(words.empty() ? "" : words[0]),
-                          "recurse", "", &is_filtered);
+  const auto prefix = plain_key(words.empty() ? "" : words[0]);
+  auto found = fetch_keys(*api, prefix, "recurse", "", &is_filtered);
   if (!found)
     return c.refuse("Error querying Consul agent", found);
+  const bool is_empty = *found == json::array();
+  if (is_empty &&
+      (is_filtered || (c.may_hide_results() && is_denied(*api, prefix))))
+    return c.refuse("Error! Nothing was exported: ACLs hide the keys. Use a "
+                    "token that has key:read for them.");
   if (is_filtered)
-    c.warn("the export is incomplete: ACLs hide some keys from this token");
-  else if (found->is_array() && found->get_array().empty())
-    c.warn(
-        "the export is empty: no key with this prefix exists or is readable");
+    c.warn_of_acls(
+        "the export is incomplete: ACLs hide some keys from this token");
+  else if (is_empty)
+    c.warn("the export is empty: no key has this prefix");
   json::array out;
   for (const auto& v : items_of(*found)) {
     out.push_back({{"key", text_of(v, "Key")},

@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/effects.hpp"
 #include "http/cli/kv/kv_entries.hpp"
+#include "http/cli/kv/prefixes.hpp"
 #include "http/json/base64.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
@@ -60,6 +61,11 @@ struct put_options {
             "or renewed within this time.");
     to.boolean("renew", renew,
                "Renew the key's TTL without changing its value.");
+    to.needs("modify-index", {"cas"});
+    to.needs("session", {"acquire", "release"});
+    to.excludes("acquire", {"release"});
+    to.excludes("cas", {"acquire", "release"});
+    to.excludes("renew", {"base64", "flags"});
   }
 
   client::request request(const client::client& api,
@@ -80,7 +86,7 @@ struct put_options {
 
 int say_put(call& c, const put_options& options, const std::string& key,
             const result<bool>& done) {
-  if (!done && options.cas)
+  if (!done && options.cas && !c.is_in_doubt(done.failure()))
     return c.refuse("Error! Did not write to " + key, done);
   if (!done)
     return c.refuse("Error! Failed writing data", done);
@@ -93,19 +99,11 @@ int say_put(call& c, const put_options& options, const std::string& key,
   if (!*done && options.renew)
     return c.refuse("Error! Did not renew " + key +
                     ": the key has expired, does not exist or has no TTL");
-  if (options.modify_index != 0 && !options.cas)
-    c.warn("-modify-index was ignored, because it requires -cas");
-  if (!options.session.empty() &&
-      (options.cas || !(options.acquire || options.release)))
-    c.warn(
-        "-session was ignored: it requires -acquire or -release, without -cas");
-  else if (options.acquire && options.release)
-    c.warn("-release was ignored, because -acquire was given");
   if (options.renew)
     return c.say("Success! Renewed: " + key);
-  if (options.acquire && !options.cas)
+  if (options.acquire)
     return c.say("Success! Lock acquired on: " + key);
-  if (options.release && !options.cas)
+  if (options.release)
     return c.say("Success! Lock released on: " + key);
   return c.say("Success! Data written to: " + key);
 }
@@ -131,11 +129,10 @@ int kv_put(call& c) {
     value = *data;
   }
   if (options.base64) {
-    // Consul reports a value that is no base 64 and writes an empty one.
     auto bytes = decode_base64(value);
     if (!bytes)
-      c.refuse("Error! Cannot base 64 decode data", bytes);
-    value = bytes ? *bytes : "";
+      return c.refuse("Error! Cannot base 64 decode data", bytes);
+    value = *bytes;
   }
   if (options.cas && options.modify_index == 0)
     return c.refuse("Must specify -modify-index with -cas!");
@@ -162,6 +159,7 @@ int kv_delete(call& c) {
   c.flags.boolean("recurse", recurse, "Delete all keys with the prefix.");
   c.flags.number("modify-index", modify_index,
                  "ModifyIndex that -cas compares against.");
+  prefix_guard guard(c, "recurse");
   if (auto code = c.parse())
     return *code;
   const auto& words = c.arguments();
@@ -176,14 +174,24 @@ int kv_delete(call& c) {
     return c.refuse("Cannot specify -modify-index without -cas!");
   if (cas && recurse)
     return c.refuse("Cannot specify both -cas and -recurse!");
+  if (auto mistake = root_mistake(words); !mistake.empty())
+    return c.refuse(mistake);
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
   auto what = for_any_key(api->write("DELETE", "/v1/kv/" + key));
   bool was_absent = !recurse && is_absent(*api, what);
+  if (auto ok = recurse ? guard.check(*api, key) : status(); !ok)
+    return c.refuse("Error! Did not delete prefix " + key, ok);
+  if (was_absent && key.ends_with('/'))
+    if (auto names = names_with_prefix(*api, key); names && !names->empty())
+      return c.refuse("Error! Did not delete key " + key +
+                      ": it is a folder. To delete its keys, use -recurse.");
   what.add_if(recurse, "recurse");
   what.add_if(cas, "cas", std::to_string(modify_index));
   auto done = api->call_ok(what);
+  if (!done && c.is_in_doubt(done.failure()))
+    return c.refuse("Error deleting " + key, done);
   if (!done && recurse)
     return c.refuse("Error! Did not delete prefix " + key, done);
   if (!done && cas)
@@ -193,8 +201,7 @@ int kv_delete(call& c) {
   if (cas && done->body.find("true") == std::string::npos)
     return c.refuse("Error! Did not delete key " + key + ": CAS failed");
   if (was_absent)
-    c.warn("key " + key + " does not exist, so nothing was deleted" +
-           (key.ends_with('/') ? ". To delete a prefix, use -recurse." : ""));
+    c.warn("key " + key + " does not exist, so nothing was deleted");
   if (auto& warning = done->headers["x-praetor-warning"]; !warning.empty())
     c.warn(warning);
   return c.say(recurse ? "Success! Deleted keys with prefix: " + key

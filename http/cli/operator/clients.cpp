@@ -173,7 +173,8 @@ int operator_clients(call& c) {
                        ") are missing: " + cause));
   if (truth_of(*response, "FilteredByACLs") ||
       truth_of(usage["Storage"], "FilteredByACLs"))
-    c.warn("ACLs may hide some hosts, descriptions, users, keys or services");
+    c.warn_of_acls(
+        "ACLs may hide some hosts, descriptions, users, keys or services");
   c.report(usage);
   return c.say(clients_text(usage));
 }

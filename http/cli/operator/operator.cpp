@@ -81,7 +81,10 @@ void change(call& c, json::object& changes, const char* name, const char* field,
     changes[field] = *value;
     return {};
   };
-  c.flags.add(name, {.help = help, .placeholder = "value", .set = set});
+  c.flags.add(name, {.help = help,
+                     .placeholder = "value",
+                     .set = set,
+                     .has_one_value = true});
 }
 
 result<json::value> as_text(const std::string& text) {
@@ -343,7 +346,11 @@ int autopilot_set_config(call& c) {
   change(c, changes, "upgrade-version-tag", "UpgradeVersionTag",
          "Has no effect: the value is stored only for API compatibility.",
          as_text);
-  auto api = c.begin();
+  auto api = c.begin([&] {
+    return changes.empty() && !cleanup && !no_migration
+               ? "Must specify at least one setting"
+               : "";
+  });
   if (!api)
     return api.exit_code();
   auto got = fetch(*api, api->read(doctor::autopilot_path));
@@ -372,8 +379,6 @@ int autopilot_set_config(call& c) {
   if (done->body.find("true") == std::string::npos)
     return c.refuse("Configuration could not be atomically updated, please "
                     "try again");
-  if (changes.empty() && !cleanup && !no_migration)
-    c.warn("no setting was given, so nothing was changed");
   return c.say("Configuration updated!");
 }
 

@@ -1,6 +1,7 @@
 // snapshot save and restore.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/kv/prefixes.hpp"
 #include "http/cli/snapshot/snapshot_file.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/ascii.hpp"
@@ -211,11 +212,16 @@ int snapshot_restore(call& c) {
       "Print what would be deleted or overwritten, without changing anything.");
   std::string key_file;
   declare_key_file_flag(c, key_file);
+  prefix_guard guard(c, "only");
   if (auto code = parse_file_name(c))
     return *code;
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
+  for (const auto& part : only)
+    if (part.starts_with("kv/") && !is_dry_run)
+      if (auto ok = guard.check(*api, part.substr(3), "-only=kv/"); !ok)
+        return c.refuse("Error restoring snapshot", ok);
   auto file = open_for_restore(*api, c.arguments()[0], key_file);
   if (!file)
     return c.refuse("Error opening snapshot file", file);

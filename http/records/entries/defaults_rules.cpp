@@ -124,28 +124,31 @@ locality_fault(const std::optional<model::locality_priority>& priority) {
              : R"(PrioritizeByLocality.Mode: must be "failover" or "none")";
 }
 
-std::string error_in(const model::service_defaults& defaults) {
-  if (defaults.min_healthy_percent < 0 ||
-      defaults.min_healthy_percent > model::floor_percent_max)
-    return "MinHealthyPercent: must be a number from 0 to 100";
-  return first_fault({extensions_fault(defaults.extensions),
-                      safeguards_fault(xds::settings_in(defaults))});
-}
-
-std::string error_in(const model::proxy_defaults& defaults) {
-  return first_fault({locality_fault(defaults.by_locality),
-                      extensions_fault(defaults.extensions),
-                      safeguards_fault(xds::settings_in(defaults))});
-}
-
-std::string warning_in(const model::service_defaults& defaults,
-                       const std::string& name) {
+std::string error_in(const model::service_defaults& defaults,
+                     const std::string& name) {
   if (name.empty())
     return "Name is required";
   if (name == model::any_service)
     return "service-defaults name must be the name of a service, and not a "
            "wildcard";
-  return first_fault({service_fault(defaults), proxy_values_fault(defaults)});
+  if (defaults.min_healthy_percent < 0 ||
+      defaults.min_healthy_percent > model::floor_percent_max)
+    return "MinHealthyPercent: must be a number from 0 to 100";
+  const auto settings = xds::settings_in(defaults);
+  return first_fault({extensions_fault(defaults.extensions),
+                      safeguards_fault(settings), service_fault(defaults),
+                      modes_fault(settings)});
+}
+
+std::string error_in(const model::proxy_defaults& defaults) {
+  const auto settings = xds::settings_in(defaults);
+  return first_fault({locality_fault(defaults.by_locality),
+                      extensions_fault(defaults.extensions),
+                      safeguards_fault(settings), modes_fault(settings)});
+}
+
+std::string warning_in(const model::service_defaults& defaults) {
+  return proxy_values_fault(defaults);
 }
 
 } // namespace praetor::http::entries

@@ -263,6 +263,33 @@ std::string ingress_tls_fault(const model::ingress_gateway& gateway,
   return {};
 }
 
+std::string ingress_listeners_fault(const model::ingress_gateway& gateway) {
+  for (auto& listener : items(gateway.listeners)) {
+    auto place = "listener on port " + std::to_string(listener.port) + ")";
+    if (listener.port <= 0 || listener.port > 65535)
+      return "Port must be in the range 1-65535 (" + place;
+    std::set<std::string_view> names;
+    for (auto& service : items(listener.services)) {
+      if (auto fault = ingress_service_fault(service, listener.protocol);
+          !fault.empty())
+        return fault.append(" (service " + model::quoted(service.name) +
+                            " on " + place);
+      if (!names.insert(service.name).second)
+        return "Service " + service.name + " cannot be added multiple times (" +
+               place;
+    }
+  }
+  auto percentages = [](auto& owner) {
+    return percentages_fault(owner.passive_check, [](auto* field, auto value) {
+      return maximum_fault(field, value, xds::percent_max);
+    });
+  };
+  const auto& defaults = or_empty(gateway.defaults);
+  return first_fault({passive_check_fault(defaults.passive_check),
+                      prefixed("Defaults.", percentages(defaults)),
+                      ingress_services_fault(gateway, percentages)});
+}
+
 } // namespace
 
 std::string error_in(const model::api_gateway& gateway) {
@@ -388,34 +415,8 @@ std::string error_in(const model::ingress_gateway& gateway) {
   return first_fault(
       {ingress_services_fault(gateway, service_error),
        prefixed("TLS.", tls_fault(gateway.tls)),
-       item_fault(items(gateway.listeners), "Listeners", ".", listener_error)});
-}
-
-std::string warning_in(const model::ingress_gateway& gateway) {
-  for (auto& listener : items(gateway.listeners)) {
-    auto place = "listener on port " + std::to_string(listener.port) + ")";
-    if (listener.port <= 0 || listener.port > 65535)
-      return "Port must be in the range 1-65535 (" + place;
-    std::set<std::string_view> names;
-    for (auto& service : items(listener.services)) {
-      if (auto fault = ingress_service_fault(service, listener.protocol);
-          !fault.empty())
-        return fault.append(" (service " + model::quoted(service.name) +
-                            " on " + place);
-      if (!names.insert(service.name).second)
-        return "Service " + service.name + " cannot be added multiple times (" +
-               place;
-    }
-  }
-  auto percentages = [](auto& owner) {
-    return percentages_fault(owner.passive_check, [](auto* field, auto value) {
-      return maximum_fault(field, value, xds::percent_max);
-    });
-  };
-  const auto& defaults = or_empty(gateway.defaults);
-  return first_fault({passive_check_fault(defaults.passive_check),
-                      prefixed("Defaults.", percentages(defaults)),
-                      ingress_services_fault(gateway, percentages)});
+       item_fault(items(gateway.listeners), "Listeners", ".", listener_error),
+       ingress_listeners_fault(gateway)});
 }
 
 std::string warning_in(const model::terminating_gateway& gateway) {

@@ -180,13 +180,11 @@ std::string access_logs_fault(const model::access_logs_config& logs) {
 }
 
 std::string tuning_fault(const xds::proxy_settings& proxy) {
-  if (!is_one_of(proxy.mutual_tls_mode, {"", "strict", "permissive"}))
-    return R"(MutualTLSMode: must be "strict" or "permissive")";
   if (auto port = proxy.transparent_proxy.outbound_listener_port;
       port < 0 || port > UINT16_MAX)
     return "TransparentProxy.OutboundListenerPort: must be between 0 and 65535";
   return first_fault(
-      {prefixed("AccessLogs.", access_logs_fault(proxy.access_logs)),
+      {modes_fault(proxy),
        maximum_fault("MaxRequestHeadersKB",
                      proxy.config.number("max_request_headers_kb"),
                      xds::request_headers_kb_max)});
@@ -194,10 +192,6 @@ std::string tuning_fault(const xds::proxy_settings& proxy) {
 
 std::string registered_upstream_fault(const model::upstream& upstream) {
   bool has_socket = !upstream.local_bind_socket_path.empty();
-  if (upstream.destination_name == model::any_service)
-    return "DestinationName: upstream destination name cannot be a wildcard";
-  if (has_socket && upstream.local_bind_port > 0)
-    return "LocalBindSocketPath: cannot be combined with LocalBindPort";
   if (!has_socket && !upstream.local_bind_socket_mode.empty())
     return "LocalBindSocketMode: requires LocalBindSocketPath";
   return first_fault(
@@ -227,6 +221,13 @@ std::string central_upstream_fault(const model::upstream_settings& upstream) {
 } // namespace
 } // namespace proxy_values
 
+std::string modes_fault(const xds::proxy_settings& proxy) {
+  if (!is_one_of(proxy.mutual_tls_mode, {"", "strict", "permissive"}))
+    return R"(MutualTLSMode: must be "strict" or "permissive")";
+  return prefixed("AccessLogs.",
+                  proxy_values::access_logs_fault(proxy.access_logs));
+}
+
 std::string safeguards_fault(const xds::proxy_settings& proxy) {
   // In a `Config`, no decoder has checked their fields.
   const xds::strict_json untyped(proxy.config.value("EnvoyExtensions"),
@@ -249,7 +250,12 @@ std::string safeguards_fault(const xds::proxy_settings& proxy) {
 }
 
 std::string error_in(const model::service_proxy& proxy) {
-  auto upstream_error = [](const model::upstream& upstream) {
+  auto upstream_error = [](const model::upstream& upstream) -> std::string {
+    if (upstream.destination_name == model::any_service)
+      return "DestinationName: upstream destination name cannot be a wildcard";
+    if (!upstream.local_bind_socket_path.empty() &&
+        upstream.local_bind_port > 0)
+      return "LocalBindSocketPath: cannot be combined with LocalBindPort";
     if (!is_default_scope(upstream.destination_namespace))
       return "DestinationNamespace: " + std::string(no_namespaces);
     return failure_text(xds::read_socket_mode(upstream.local_bind_socket_mode));

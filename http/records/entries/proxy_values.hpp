@@ -15,5 +15,7 @@ std::string warning_in(const model::service_proxy& proxy);
 std::string safeguards_fault(const xds::proxy_settings& proxy);
 /// A value that would have no effect, or that Envoy would reject.
 std::string proxy_values_fault(const model::service_defaults& defaults);
+/// The mutual TLS mode and the type of the access logs.
+std::string modes_fault(const xds::proxy_settings& proxy);
 
 } // namespace praetor::http::entries

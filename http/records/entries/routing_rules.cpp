@@ -21,12 +21,19 @@ std::string traffic_target_fault(const Target& target) {
        prefixed("ResponseHeaders: ", headers_fault(target.response_headers))});
 }
 
+std::string route_error(const model::service_route& route) {
+  for (const auto& method : or_empty(or_empty(route.match).http).methods)
+    if (!is_http_method(method))
+      return "Methods contains an invalid method " + model::quoted(method);
+  for (const auto& condition : or_empty(route.destination).retry_on)
+    if (!is_retry_condition(condition))
+      return "contains an invalid retry condition: " + model::quoted(condition);
+  return {};
+}
+
 std::string route_fault(const model::service_route& route) {
   constexpr std::size_t parameter_bytes_max = xds::matched_name_bytes_max;
   if (auto http = route.match.value_or(model::route_match{}).http) {
-    for (auto& method : http->methods)
-      if (!is_http_method(method))
-        return "Methods contains an invalid method " + model::quoted(method);
     for (auto& parameter : http->parameters)
       if (parameter.name.size() > parameter_bytes_max)
         return "QueryParam Name may have at most " +
@@ -35,9 +42,6 @@ std::string route_fault(const model::service_route& route) {
   if (!route.destination)
     return {};
   auto& destination = *route.destination;
-  for (auto& condition : destination.retry_on)
-    if (!is_retry_condition(condition))
-      return "contains an invalid retry condition: " + model::quoted(condition);
   if (xds::has_header_delimiter(destination.prefix_rewrite))
     return "PrefixRewrite must not contain NUL, CR or LF";
   return traffic_target_fault(destination);
@@ -218,7 +222,9 @@ std::string secret_fault(const std::optional<model::header_modifiers>& request,
 
 std::string error_in(const model::service_router& router) {
   auto fault = item_fault(items(router.routes), "Route", " ", [](auto& route) {
-    return route.destination ? unsafe_target_fault(*route.destination) : "";
+    return first_fault(
+        {route.destination ? unsafe_target_fault(*route.destination) : "",
+         route_error(route)});
   });
   return fault.empty() ? router_patterns_fault(router, true) : fault;
 }
@@ -238,7 +244,8 @@ std::string warning_in(const model::service_splitter& splitter) {
   return item_fault(splitter.splits, "Splits", ": ", split_fault);
 }
 
-std::string error_in(const model::service_resolver& resolver) {
+std::string error_in(const model::service_resolver& resolver,
+                     const std::string& name) {
   if (auto fault = locality_fault(resolver.by_locality); !fault.empty())
     return fault;
   auto scope = [](auto& target) {
@@ -250,12 +257,8 @@ std::string error_in(const model::service_resolver& resolver) {
              item_fault(failover.targets, ".Targets", ": ", scope)});
         !fault.empty())
       return prefixed("Bad Failover[" + model::quoted(subset) + "]", fault);
-  return resolver.redirect ? prefixed("Redirect: ", scope(*resolver.redirect))
-                           : "";
-}
-
-std::string warning_in(const model::service_resolver& resolver,
-                       const std::string& name) {
+  if (auto fault = scope(or_empty(resolver.redirect)); !fault.empty())
+    return "Redirect: " + fault;
   for (auto& [subset, selection] : resolver.subsets) {
     // The request limits reject a long filter without parsing it.
     if (selection.filter.empty() ||

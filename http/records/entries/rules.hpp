@@ -16,11 +16,13 @@ namespace praetor::http::entries {
 void normalize_input(model::config_entry& entry);
 
 /// The first violated rule that rejects a write, or an empty string.
-std::string error_in(const model::service_defaults& defaults);
+std::string error_in(const model::service_defaults& defaults,
+                     const std::string& name);
 std::string error_in(const model::proxy_defaults& defaults);
 std::string error_in(const model::service_router& router);
 std::string error_in(const model::service_splitter& splitter);
-std::string error_in(const model::service_resolver& resolver);
+std::string error_in(const model::service_resolver& resolver,
+                     const std::string& name);
 std::string error_in(const model::ingress_gateway& gateway);
 std::string error_in(const model::api_gateway& gateway);
 std::string error_in(const model::file_system_certificate& paths);
@@ -30,15 +32,11 @@ std::string error_in(const model::jwt_provider& provider);
 std::string error_in(const model::mesh_config& mesh);
 std::string error_in(const model::tcp_route& route);
 
-/// The first mistake that a write may have, because a release has accepted it.
-std::string warning_in(const model::service_defaults& defaults,
-                       const std::string& name);
+/// The first mistake that a write may have, because Consul accepts it.
+std::string warning_in(const model::service_defaults& defaults);
 std::string warning_in(const model::proxy_defaults& defaults);
 std::string warning_in(const model::service_router& router);
 std::string warning_in(const model::service_splitter& splitter);
-std::string warning_in(const model::service_resolver& resolver,
-                       const std::string& name);
-std::string warning_in(const model::ingress_gateway& gateway);
 std::string warning_in(const model::terminating_gateway& gateway);
 std::string warning_in(const model::api_gateway& gateway);
 std::string warning_in(const model::http_route& route);

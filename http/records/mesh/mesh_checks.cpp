@@ -25,10 +25,13 @@ status validate_entry(const model::config_entry& entry) {
   if (entry.name == "*" && floor_percent(&entry) > 0)
     return bad_input("MinHealthyPercent: set it for each service, because the "
                      "name \"*\" is not a wildcard");
-  auto validate = []<class Body>(const Body& body) {
+  auto validate = [&]<class Body>(const Body& body) {
     if constexpr (is_kind_among<Body, model::terminating_gateway,
                                 model::exported_services>)
       return status();
+    else if constexpr (is_kind_among<Body, model::service_defaults,
+                                     model::service_resolver>)
+      return rejected_if(entries::error_in(body, entry.name));
     else
       return rejected_if(entries::error_in(body));
   };
@@ -36,14 +39,13 @@ status validate_entry(const model::config_entry& entry) {
 }
 
 std::string entry_warning(const model::config_entry& entry) {
-  auto warning = [&]<class Body>(const Body& body) {
+  auto warning = []<class Body>(const Body& body) {
     if constexpr (is_kind_among<Body, model::exported_services,
                                 model::file_system_certificate,
-                                model::inline_certificate, model::mesh_config>)
+                                model::ingress_gateway,
+                                model::inline_certificate, model::mesh_config,
+                                model::service_resolver>)
       return std::string();
-    else if constexpr (is_kind_among<Body, model::service_defaults,
-                                     model::service_resolver>)
-      return entries::warning_in(body, entry.name);
     else
       return entries::warning_in(body);
   };

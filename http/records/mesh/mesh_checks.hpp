@@ -1,8 +1,8 @@
 #pragma once
 
 // Validates, before they are proposed, the settings that only proxies act on.
-// One that protects a service takes effect or is rejected by name. Other
-// mistakes that a release has accepted cause a warning, and proxies ignore the
+// One that protects a service takes effect or is rejected by name, as is all
+// that Consul rejects. Other mistakes cause a warning, and proxies ignore the
 // value or use the nearest valid one. Stored records never pass these checks.
 
 #include "protocol/model/mesh/config_entry.hpp"

@@ -63,6 +63,36 @@ TEST_CASE("flags end at the first argument, at a lone dash and at --") {
   CHECK_FALSE(s.loud);
 }
 
+TEST_CASE("flags and -- may follow an argument where a command allows it") {
+  using words = std::vector<std::string>;
+  sample s;
+  CHECK(s.flags.parse({"a", "-loud", "b"}, flag_position::anywhere));
+  CHECK(s.loud);
+  CHECK(s.flags.arguments() == words{"a", "b"});
+  CHECK(
+      s.flags.parse({"a", "--", "-loud"}, flag_position::first_with_late_end));
+  CHECK(s.flags.arguments() == words{"a", "-loud"});
+  CHECK(s.flags.first_literal() == 1);
+  CHECK(s.flags.parse({"a", "--"}, flag_position::first_with_late_end));
+  CHECK(s.flags.arguments() == words{"a", "--"});
+}
+
+TEST_CASE("a false boolean neither satisfies nor contradicts another flag") {
+  sample s;
+  s.flags.needs("index", {"loud"});
+  s.flags.excludes("name", {"loud"});
+  auto broken = [&](const std::vector<std::string>& words) {
+    REQUIRE(s.flags.parse(words));
+    return s.flags.broken_relation();
+  };
+  CHECK(broken({"-index=0", "-loud"}) == "");
+  CHECK(broken({"-index=0", "-loud=false"}) ==
+        "The flag -index requires -loud");
+  CHECK(broken({"-name=x", "-loud=false"}) == "");
+  CHECK(broken({"-name=x", "-loud"}) ==
+        "The flag -name cannot be combined with -loud");
+}
+
 TEST_CASE("what cannot be read is named as Go names it") {
   sample s;
   CHECK(s.problem({"-nope"}) == "flag provided but not defined: -nope");
