@@ -153,7 +153,11 @@ const model::local_check* choose_check(const model::local_state& local,
          check->definition.kind() != "ttl") ||
         (action.who && refuse(*action.who, call, local)))
       continue;
-    if (check->definition.open().token == action.token)
+    auto token = check->definition.open().token;
+    if (auto owner = local.services.find(check->record.service_id);
+        token.empty() && owner != local.services.end())
+      token = owner->second.definition.token;
+    if (token == action.token)
       return check;
     if (first == nullptr)
       first = check;

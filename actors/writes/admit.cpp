@@ -7,6 +7,7 @@
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/acl/acl_checks.hpp"
@@ -158,6 +159,11 @@ status prepare_command(model::command& command, write_checks checks,
                        const write_context& context) {
   if (checks.external_nodes)
     keep_nodes_external(command, context.state.catalog);
+  // Servers without this feature reject the mark, or show it to clients.
+  if (auto* put = std::get_if<model::catalog_register>(&command);
+      put && !context.features.allows(model::feature_id::release_0_7))
+    for (auto& check : put->checks)
+      model::set_unconfirmed(check, false);
   if (checks.limits)
     if (auto ok = check_command_limits(command, context.state); !ok)
       return ok;

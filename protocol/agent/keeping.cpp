@@ -45,6 +45,7 @@ model::check_definition stand_in_for(const model::check_definition& unusable) {
   made.notes = unusable.notes;
   made.service_id = unusable.service_id;
   made.token = unusable.token;
+  made.tags_when_passing = unusable.tags_when_passing;
   return made;
 }
 

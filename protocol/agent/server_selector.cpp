@@ -336,10 +336,11 @@ void server_selector::abandon(record& failing, const record& better,
   PRAETOR_ASSERT(&failing != &better);
   PRAETOR_ASSERT(better.is_listed);
   const bool is_quorum = which == &record::quorum;
-  if (is_quorum && (now - better.quorum.answered_at < quorum_skew ||
-                    (!failing.quorum.is_bad() &&
-                     now - failing.quorum.awaited_since <
-                         slower_quorum_factor * better.quorum.duration)))
+  if (is_quorum &&
+      (now - better.quorum.answered_at < quorum_skew ||
+       (!failing.quorum.is_bad() && grade_of(failing, now) != grade::none &&
+        now - failing.quorum.awaited_since <
+            slower_quorum_factor * better.quorum.duration)))
     return;
   // Both may have recovered from a common cause, such as an election.
   if (auto& own = failing.*which;

@@ -189,6 +189,37 @@ def no_false_warning(binary, home):
         check("failed to sync" not in warnings, warnings)
 
 
+@test("a report for a shared ID reaches the instance that its token registered")
+def shared_by_instances(binary, home):
+    server, client = secure_pair(binary, home)
+    tokens = {name: service_token(server, "web")["SecretID"] for name in "ab"}
+    for name, token in tokens.items():
+        check_definition = {"CheckID": "up", "TTL": "1h"}
+        body = {"ID": name, "Name": "web", "Check": check_definition}
+        client.put(f"{REGISTER}?token={token}", body)
+    client.put(f"/v1/agent/check/pass/up?token={tokens['a']}")
+    until_checks(
+        server, {"up:copy-for:a": ("a", "passing"), "up": ("b", "critical")}
+    )
+
+
+@test("a tag check that is no longer allowed removes only its tag")
+def forbidden_tag_script(binary, home):
+    node = lone_server(binary, home)
+    node.define("scripts", {"enable_script_checks": True})
+    script = {"Args": ["true"], "Interval": "1s", "TagsWhenPassing": ["first"]}
+    node.restart().put(REGISTER, {"Name": "web", "Check": script})
+
+    def tags():
+        passing = node.get("/v1/health/service/web?passing")
+        return [entry["Service"]["Tags"] or [] for entry in passing]
+
+    until("the tag", lambda: tags() == [["first"]])
+    node.define("scripts", {"enable_script_checks": False})
+    node.restart()
+    until("no tag", lambda: tags() == [[]])
+
+
 @test("removing a shared ID warns, and can be repeated for each check")
 def removal(binary, home):
     node = lone_server(binary, home)

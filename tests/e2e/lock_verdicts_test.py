@@ -58,6 +58,31 @@ def handover(binary):
     lock(node, "leader")
 
 
+def check_removal_through_client(server, binary, home):
+    """Returns whether the lock has outlasted the early probe."""
+    flags = "-node=c", f"-retry-join={server.address}"
+    client = Node(binary, *flags, data_dir=home).start()
+    with socket.create_server((random_address(), 0)) as listener:
+        register_web(client, listener, "1000h")
+        until_status(server, "c", "web", "passing")
+        session = lock(client, "leader", Checks=["web"])
+    until_status(server, "c", "web", "critical")
+    check("Unconfirmed" not in str(server.get("/v1/health/node/c")), "a mark")
+    return holder(server, "leader") == session
+
+
+@test("a client agent's early probe removes the instance and keeps the lock")
+def through_client(binary, home):
+    server = Node(binary, "-node=s").start()
+    check(check_removal_through_client(server, binary, home), "the lock")
+
+
+@test("its early probe also reaches a server of the previous release")
+def older_server(binary, home, released):
+    server = Node(released, "-node=s").start()
+    check_removal_through_client(server, binary, home)
+
+
 @test("the next regular probe ends the session of a dead holder")
 def dead_holder(binary):
     node = Node(binary, "-node=s").start()

@@ -67,11 +67,13 @@ struct synced_check_fields {
   span interval{};
   span timeout{};
   int exposed_port = 0;
+  bool is_unconfirmed = false;
 };
 void describe(lenient_reader& reader, synced_check_fields& fields) {
   reader.field("Interval", fields.interval, model::blank::left_out);
   reader.field("Timeout", fields.timeout, model::blank::left_out);
   reader.field("ExposedPort", fields.exposed_port, model::blank::left_out);
+  reader.field("Unconfirmed", fields.is_unconfirmed, model::blank::left_out);
 }
 
 template <class Stored, class Fields = Stored>
