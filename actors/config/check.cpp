@@ -413,7 +413,9 @@ status check_listeners(const agent_config& config) {
   for (auto& [name, endpoints, port] :
        {group{"DNS", addresses.dns, ports.dns},
         group{"HTTP", addresses.http, ports.http},
-        group{"HTTPS", addresses.https, ports.https}})
+        group{"HTTPS", addresses.https, ports.https},
+        group{"gRPC", addresses.grpc, ports.grpc},
+        group{"gRPC TLS", addresses.grpc_tls, ports.grpc_tls}})
     for (auto& one : endpoints)
       if (!one.is_unix_socket)
         if (auto done = take(name, one.host, port); !done)

@@ -1,6 +1,7 @@
 #include "actors/config/definitions.hpp"
 
 #include "actors/config/draft.hpp"
+#include "actors/config/runnable.hpp"
 #include "http/records/definitions/definition_fields.hpp"
 #include "http/records/definitions/definition_translator.hpp"
 #include "protocol/base/ascii.hpp"
@@ -189,6 +190,11 @@ status check_service_settings(const boost::json::object& settings) {
   config_draft draft;
   if (auto ok = read_settings(settings, draft); !ok)
     return ok;
+  for (const auto& definition : draft.config.services)
+    for (const auto& check : definition.checks)
+      if (auto ok = validate_check(check); !ok)
+        draft.bad_values.push_back("service \"" + definition.service.name +
+                                   "\": " + ok.failure().text);
   return draft.bad_values.empty() ? status()
                                   : bad_input(list_errors(draft.bad_values));
 }

@@ -174,6 +174,9 @@ int maint(call& c) {
   auto api = c.begin([&] { return m.problem(); });
   if (!api)
     return api.exit_code();
+  if (!m.enable && !m.disable &&
+      (c.flags.was_given("enable") || c.flags.was_given("disable")))
+    return c.misuse("To change the mode, pass either -enable or -disable");
   if (!m.enable && !m.disable)
     return show_maintenance(c, *api);
   return set_maintenance(c, *api, m);

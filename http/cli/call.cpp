@@ -66,6 +66,15 @@ bool is_for_local_agent(const command& what) {
   return false;
 }
 
+// As in `lock PREFIX df -h`.
+bool is_help_for_child(const command& what,
+                       const std::vector<std::string>& arguments) {
+  auto found = std::ranges::find_if(arguments, is_help_flag);
+  return found != arguments.end() &&
+         static_cast<std::size_t>(found - arguments.begin()) >=
+             child_arguments_start(what);
+}
+
 } // namespace
 
 call::call(const command& what, std::vector<std::string> words, bool help,
@@ -161,11 +170,13 @@ std::string call::usage() const {
 }
 
 std::optional<int> call::parse() {
-  if (help_) {
+  auto parsed = help_ && child_arguments_start(what_) == SIZE_MAX
+                    ? status()
+                    : flags.parse(words_, flag_position_of(what_));
+  if (help_ && !(parsed && is_help_for_child(what_, flags.arguments()))) {
     to.out << usage();
     return 0;
   }
-  auto parsed = flags.parse(words_, flag_position_of(what_));
   if (!parsed)
     return misuse(parsed.failure().text);
   if (changes_something(what_))

@@ -8,6 +8,7 @@
 #include "http/json/read.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/hcl/hcl.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -64,11 +65,22 @@ struct entry_file {
   std::string body; // JSON
 };
 
+// In HCL, a repeated attribute replaces the earlier one.
+bool has_several_kinds(const std::string& text) {
+  auto document = praetor::parse_hcl(text);
+  return document &&
+         std::ranges::count_if(document->items, [](const auto& item) {
+           return equals_ignoring_case(item.keys.front().value, "Kind");
+         }) > 1;
+}
+
 result<entry_file> parse_entry_file(const std::string& text) {
-  auto parsed = parse_hcl(text);
+  auto parsed = http::parse_hcl(text);
   if (!parsed)
     return fail(parsed.failure().code, "Failed to decode config entry input: " +
                                            parsed.failure().text);
+  if (has_several_kinds(text))
+    return bad_input("Kind occurs more than once: use one file for each entry");
   // No type says which lists in the free-form Config stand for HCL blocks.
   for (auto& member : *parsed)
     if (equals_ignoring_case(member.key(), "Config"))
@@ -226,6 +238,8 @@ int config_list(call& c) {
     return c.refuse("Error listing config entries for kind " +
                         health::quote(which.kind),
                     entries);
+  if (*entries == json::array())
+    c.warn_of_hidden_results();
   c.report(*entries);
   for (const auto& entry : items_of(*entries))
     c.say(printable(name_of(entry, which.kind)));

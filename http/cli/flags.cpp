@@ -90,6 +90,10 @@ flag text_flag(Text& to, std::string help) {
 
 } // namespace
 
+bool is_help_flag(std::string_view word) {
+  return word == "-h" || word == "-help" || word == "--help";
+}
+
 std::string_view flag_name_in(std::string_view word) {
   if (!word.starts_with('-'))
     return {};

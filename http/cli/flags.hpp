@@ -41,6 +41,8 @@ enum class flag_position : unsigned char {
   anywhere,
 };
 
+bool is_help_flag(std::string_view word);
+
 /// "NAME" of "-NAME", "--NAME" and "-NAME=VALUE"; empty for any other word.
 std::string_view flag_name_in(std::string_view word);
 

@@ -268,7 +268,9 @@ int lock(call& c) {
     return *code;
   if (const char* problem = options.problem())
     return c.refuse(problem);
-  const auto& words = c.arguments();
+  auto words = c.arguments();
+  if (words.size() > 1 && words[1] == "--")
+    words.erase(words.begin() + 1);
   if (words.size() < 2)
     return c.refuse("Key prefix and child command must be specified");
   auto prefix = words[0];

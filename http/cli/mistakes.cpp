@@ -19,9 +19,10 @@ bool is_among(std::string_view name, names choices) {
 // With an empty value, these would select a default or everything.
 bool names_target(std::string_view flag_name) {
   return is_among(flag_name,
-                  {"accessor-id", "data-dir", "datacenter", "filename", "host",
-                   "http-addr", "id", "node", "only", "prefix", "service",
-                   "session", "tag", "ttl", "valid-datacenter", "writer"});
+                  {"accessor-id", "data-dir", "datacenter", "dc", "domain",
+                   "filename", "host", "http-addr", "id", "node", "only",
+                   "prefix", "selector", "service", "session", "tag", "ttl",
+                   "valid-datacenter", "writer"});
 }
 
 // The usage line has a word besides the options and the flags with their
@@ -99,9 +100,9 @@ std::string surplus_mistake(const command& what, const flag_set& flags) {
 
 std::string argument_mistake(const command& what, const flag_set& flags) {
   const auto& arguments = flags.arguments();
-  // The child's own arguments begin after the prefix and the child's name.
-  const std::size_t own = what.path == std::string_view("lock") ? 2
-                          : passes_flags_on(what)               ? 0
+  const std::size_t own = what.path == std::string_view("lock")
+                              ? child_arguments_start(what)
+                          : passes_flags_on(what) ? 0
                                                   : arguments.size();
   for (std::size_t i = 0; i < std::min(own, arguments.size()); ++i) {
     const auto& word = arguments[i];
@@ -145,6 +146,12 @@ flag_position flag_position_of(const command& what) {
   return changes_something(what) && !passes_flags_on(what)
              ? flag_position::first_with_late_end
              : flag_position::first;
+}
+
+std::size_t child_arguments_start(const command& what) {
+  if (what.path == std::string_view("lock"))
+    return 2; // after the prefix and the child's name
+  return mistakes::is_among(what.path, {"exec", "watch"}) ? 1 : SIZE_MAX;
 }
 
 bool passes_flags_on(const command& what) {

@@ -17,6 +17,10 @@ flag_position flag_position_of(const command& what);
 /// Whether the arguments include the flags of another program, or of the agent.
 bool passes_flags_on(const command& what);
 
+/// The position among the arguments at which those of a child command begin;
+/// `SIZE_MAX` if the command runs none.
+std::size_t child_arguments_start(const command& what);
+
 /// The first mistake in the parsed words of a command that changes something,
 /// with what was probably meant; or an empty string. It quotes no value that
 /// may be a secret.

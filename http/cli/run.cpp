@@ -18,10 +18,6 @@ namespace {
 // As a shell reports a command that it does not find.
 constexpr int no_command_code = 127;
 
-bool is_help(const std::string& word) {
-  return word == "-h" || word == "-help" || word == "--help";
-}
-
 bool is_version(const std::string& word) {
   return word == "-v" || word == "-version" || word == "--version";
 }
@@ -157,7 +153,7 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   for (const auto& word : arguments) {
     if (word == "--")
       break;
-    help = help || is_help(word);
+    help = help || is_help_flag(word);
   }
   // -v means the version only before the command.
   std::size_t first = 0;

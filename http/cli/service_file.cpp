@@ -55,6 +55,14 @@ json::object service_keys_of(const json::object& settings) {
   return found;
 }
 
+bool has_separate_checks(const json::object& settings) {
+  return std::ranges::any_of(settings, [](const auto& member) {
+    return (equals_ignoring_case(member.key(), "check") ||
+            equals_ignoring_case(member.key(), "checks")) &&
+           !member.value().is_null() && member.value() != json::array();
+  });
+}
+
 result<std::vector<json::value>> read_service_file(const std::string& name,
                                                    const service_check& check) {
   auto text = client::read_text(name);
@@ -63,6 +71,9 @@ result<std::vector<json::value>> read_service_file(const std::string& name,
                 "config: Open failed on " + name + ". " + text.failure().text);
   auto parsed = has_ending(name, ".hcl") ? parse_hcl(*text) : object_in(*text);
   auto found = parsed ? services_in(*parsed) : parsed.failure();
+  if (found && check && has_separate_checks(*parsed))
+    found = bad_input("this command registers only the checks inside a service "
+                      "block, so move the check there");
   if (found && check)
     if (auto ok = check(service_keys_of(*parsed)); !ok)
       found = ok.failure();

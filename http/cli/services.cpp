@@ -169,6 +169,8 @@ int services_register(call& c) {
         read_service_files(c.arguments(), c.to.err, c.node.check_services);
     return all ? register_all(c, *all) : c.refuse("Error", all);
   }
+  if (r.port < 0 || r.port > UINT16_MAX)
+    return c.misuse("The value of -port must be from 0 to 65535");
   if (!r.socket_path.empty() && (r.port != 0 || !r.address.empty()))
     return c.misuse("-socket cannot be combined with -address or -port");
   auto body = body_of(r);

@@ -7,6 +7,7 @@
 #include "http/routes/acl_row.hpp"
 #include "http/routes/registration.hpp"
 #include "http/routes/routes.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
@@ -230,7 +231,11 @@ action agent_service_register(const call& c) {
   bool replace = false;
   if (c.from.has_query("replace-existing-checks")) {
     auto text = c.from.query_value("replace-existing-checks");
-    replace = text.empty() || parse_bool(text).value_or(false);
+    auto value = flag_value(text);
+    if (!value)
+      return refuse(400, "Invalid value for ?replace-existing-checks: must be "
+                         "true or false");
+    replace = *value;
   }
   return ask(c, agent::register_service{*std::move(definition), replace});
 }

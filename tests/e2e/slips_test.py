@@ -46,6 +46,18 @@ def writes(binary, home):
     (home / "allow.json").write_text(
         '{"SourceName": "a", "DestinationName": "b", "Action": "allow"}'
     )
+    entry = 'Kind = "service-defaults"\nName = "a"\n'
+    large = {"key": "large", "value": "AAAA" * 200_000}
+    for name, text in {
+        "typo.json": '{"SourceName": "a", "Action": "alow"}',
+        "two.hcl": entry * 2,
+        "ca.json": '{"Provider": "consul", "Confg": {}}',
+        "large.json": json.dumps([{"key": "k", "value": "AAAA"}, large]),
+        "good.hcl": 'service { name = "a" }',
+        "bad.hcl": 'service { name = "b" check { tcp = "127.0.0.1:1" } }',
+        "apart.hcl": 'service { name = "c" } check { name = "c" ttl = "1s" }',
+    }.items():
+        (home / name).write_text(text)
     session = f"-session={uuid.uuid4()}"
     for command, part in (
         ("kv put -base64 k not_base64!", "Cannot base 64 decode"),
@@ -58,11 +70,22 @@ def writes(binary, home):
         ("maint -enable false", "Did you mean -enable=false?"),
         ("maint -enable -reason -service=web", "-reason has no value"),
         (f"intention create -deny -file {home}/allow.json", "-deny"),
+        (f"intention create -file {home}/allow.json {home}/typo.json", "deny"),
+        ("intention create -allow=false a b", "pass -deny"),
+        ('kv import [{"key":"k","vaule":"YQ=="}]', "vaule"),
+        (f"kv import @{home}/large.json", "exceeds the limit"),
+        (f"config write {home}/two.hcl", "more than once"),
+        (f"connect ca set-config -config-file={home}/ca.json", "Confg"),
+        (f"services register {home}/good.hcl {home}/bad.hcl", "Interval"),
+        (f"services register {home}/apart.hcl", "inside a service"),
+        ("services register -name=a -port=70000", "65535"),
+        ("maint -enable=false", "-disable"),
         ("tls ca create -additional-name-constraint=a", "-name-constraint"),
     ):
         refused(node, command, part)
     equal(node.cli("kv", "get", "k").out, "old\n")
     equal(node.get("/v1/agent/checks"), {})
+    equal(node.get("/v1/agent/services"), {})
     equal(node.get("/v1/connect/intentions"), [])
     for words, value in (
         (["k", "-5"], "-5"),
@@ -74,8 +97,10 @@ def writes(binary, home):
     ):
         equal(node.cli("kv", "put", *words).ok().err, "")
         equal(node.cli("kv", "get", "k").out, value + "\n")
-    child = node.cli("lock", "-shell=false", "l", "echo", "-verbose", "")
-    equal(child.ok().out, "-verbose \n")
+    child = node.cli("lock", "-shell=false", "l", "echo", "-verbose", "-h", "")
+    equal(child.ok().out, "-verbose -h \n")
+    equal(node.cli("lock", "l", "--", "echo", "hi").ok().out, "hi\n")
+    contains(node.cli("lock", "l", "-h").ok().out, "Usage:")
 
 
 @test("a prefix that matches a folder and its neighbours is refused")

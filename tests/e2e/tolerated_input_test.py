@@ -85,6 +85,7 @@ def blocks(binary):
             ({"connect": {"enable_mesh_gateway_wan_federation": True}}, "TLS"),
             ({"dns_config": {"recursor_strategy": "fast"}}, "strategy"),
             ({"default_intention_policy": "deyn"}, "default_intention_policy"),
+            ({"ports": {"http": 9500, "grpc": 9500}}, "already configured"),
             ({"node_id": "abc"}, "NodeID"),
             ({"tls": {"grpc": {"tls_min_version": "1.2"}}}, "tls.grpc"),
             ({"tls": {"defaults": {"tls_min_version": "1.2"}}}, "1.2")):

@@ -119,14 +119,12 @@ private:
         if (other->join_token_id == host.join_token_id && other->id != host.id)
           return fail(errc::conflict,
                       host.node + " shares its join token with " + other->node +
-                          ". Nothing was revoked.\n"
-                          "To keep the token for new hosts, run:\n"
-                          "  praetor cluster revoke -keep-join-token " +
+                          ". To keep the token for new hosts, run 'praetor "
+                          "cluster revoke -keep-join-token " +
                           host.node +
-                          "\nIf the host may be compromised, run:\n"
-                          "  praetor cluster token revoke " +
-                          host.join_token_id + "\n  praetor cluster revoke " +
-                          host.node);
+                          "'. If the host may be compromised, run 'praetor "
+                          "cluster token revoke " +
+                          host.join_token_id + "', and repeat this command.");
     return {};
   }
 

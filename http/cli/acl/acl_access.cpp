@@ -183,6 +183,9 @@ int acl_set_agent_token(call& c) {
   auto token = argument_word(words[1], c.to.in);
   if (!token)
     return c.refuse("Error! " + token.failure().text);
+  if (token->empty() && !words[1].empty())
+    return c.refuse(
+        "Error! The input is empty. To remove the token, pass \"\".");
   auto* api = c.connect(no_agent);
   if (api == nullptr)
     return 1;

@@ -21,7 +21,7 @@ result<json::array> service_identities(const std::vector<std::string>& texts) {
   json::array out;
   for (const auto& text : texts) {
     auto parts = split_on(text, ':');
-    if (parts.size() > 2)
+    if (parts.size() > 2 || text.ends_with(':'))
       return malformed("service-identity", text);
     json::object one{{"ServiceName", parts[0]}};
     if (parts.size() == 2)

@@ -137,6 +137,9 @@ int acl_policy_update(call& c) {
   auto text = argument_text(rules.value_or(""), c.to.in);
   if (!text)
     return c.refuse("Error loading data source", text);
+  if (rules && text->empty() && !replaces)
+    return c.refuse("The rules are empty. Is a variable unset? To remove all "
+                    "rules, pass -rules='# none'.");
   json::object policy{{"ID", *whole}};
   if (!replaces) {
     auto old =

@@ -6,11 +6,13 @@
 #include "http/cli/records.hpp"
 #include "http/cli/text.hpp"
 #include "http/scope.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
 
 #include <algorithm>
+#include <array>
 
 namespace praetor::http::cli {
 namespace json = boost::json;
@@ -19,6 +21,14 @@ namespace {
 constexpr const char* no_client = "Error initializing client";
 constexpr const char* authority_path = "/v1/connect/ca/configuration";
 constexpr const char* gateway_kind = "ingress-gateway";
+
+// A misspelled Config would reset all settings of the CA.
+bool is_authority_field(std::string_view name) {
+  return std::ranges::any_of(
+      std::array{"Config", "CreateIndex", "ForceWithoutCrossSigning",
+                 "ModifyIndex", "Provider", "State"},
+      [&](const char* known) { return equals_ignoring_case(name, known); });
+}
 
 /// The flags of connect expose.
 struct exposure {
@@ -151,6 +161,8 @@ int allow_gateway(call& c, const client::client& api, const exposure& what,
     return c.refuse(std::string(is_new ? "Error creating" : "Error updating") +
                         " intention",
                     done);
+  if (!is_new)
+    c.warn("the intention denied this connection, and now allows it");
   return c.say("Successfully set up intention for " + between);
 }
 
@@ -188,6 +200,10 @@ int connect_ca_set(call& c) {
                        : result<json::object>(parsed.failure());
   if (!config)
     return c.refuse("Error parsing config file", config);
+  for (const auto& field : fields_of(*parsed))
+    if (!is_authority_field(field.key()))
+      return c.refuse("Error parsing config file: unknown field " +
+                      health::quote(field.key()));
   if (skips_cross_signing || truth_of(*parsed, "ForceWithoutCrossSigning"))
     (*config)["ForceWithoutCrossSigning"] = true;
   for (const auto& warning : ca::config_warnings(compact((*config)["Config"])))

@@ -62,6 +62,9 @@ read_intentions(const std::vector<std::string>& files) {
     if (!text_of(*parsed, "SourcePeer").empty())
       return bad_input(file + ": SourcePeer is not supported: write a "
                               "service-intentions entry with config write");
+    if (auto action = text_of(*parsed, "Action");
+        !action.empty() && action != "allow" && action != "deny")
+      return bad_input(file + ": Action must be allow or deny");
     out.emplace_back(*std::move(one));
   }
   return out;
@@ -248,6 +251,8 @@ int intention_create(call& c) {
     return *code;
   if (allows && denies)
     return c.refuse("Only one of -allow or -deny may be specified.");
+  if (!allows && !denies && c.flags.was_given("allow"))
+    return c.misuse("An intention allows by default. To deny, pass -deny.");
   auto all = by_files ? read_intentions(c.arguments())
                       : named_intention(c.arguments(),
                                         denies ? "deny" : "allow", meta);
@@ -348,6 +353,7 @@ int intention_list(call& c) {
   if (rows.size() > 1)
     return c.say(columns(rows));
   c.refuse("There are no intentions.");
+  c.warn_of_hidden_results();
   return 2;
 }
 

@@ -9,6 +9,8 @@
 
 #include <boost/json.hpp>
 
+#include <algorithm>
+#include <array>
 #include <cmath>
 
 namespace praetor::http::cli {
@@ -53,6 +55,23 @@ status read_number(const json::value& v, std::uint64_t& to) {
   return {};
 }
 
+// Entries may have further fields, as in the API's responses. Without a value,
+// one of those is probably meant as the value.
+std::string misspelled_value(const json::object& entry) {
+  std::string unknown;
+  for (const auto& field : entry) {
+    if (equals_ignoring_case(field.key(), "value"))
+      return {};
+    if (std::ranges::none_of(
+            std::array{"flags", "key", "key_escaped", "namespace", "partition"},
+            [&](auto* name) {
+              return equals_ignoring_case(field.key(), name);
+            }))
+      unknown = field.key();
+  }
+  return unknown;
+}
+
 result<kv_import_entry> read_entry(const json::value& from,
                                    const std::string& number) {
   if (!from.is_object())
@@ -83,6 +102,10 @@ result<kv_import_entry> read_entry(const json::value& from,
                           "\" must be empty or \"default\"");
   if (out.key.empty())
     return unreadable(number + ": the field \"key\" is missing or empty");
+  if (auto unknown = misspelled_value(from.get_object()); !unknown.empty())
+    return unreadable(number +
+                      " has no field \"value\", but the unknown field " +
+                      health::quote(unknown));
   if (const auto* exact = from.get_object().if_contains("key_escaped")) {
     auto key =
         exact->is_string() ? percent_decode(exact->get_string()) : std::nullopt;

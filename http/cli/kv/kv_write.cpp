@@ -5,10 +5,12 @@
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/cli/kv/prefixes.hpp"
 #include "http/json/base64.hpp"
+#include "http/json/members.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
+#include <algorithm>
 #include <ostream>
 
 namespace praetor::http::cli {
@@ -27,6 +29,23 @@ result<bool> write_key(client::client& api, client::request what,
   if (!key.empty() && key[0] == '/')
     return bad_input("Invalid key. Key must not begin with a '/': " + key);
   return yes_or_no(api, what);
+}
+
+/// Best effort, because reading the agent's limit needs operator:read.
+status check_value_sizes(const client::client& api,
+                         const std::vector<kv_import_entry>& entries) {
+  constexpr std::size_t default_limit = 512 << 10;
+  auto largest = std::ranges::max_element(
+      entries, {}, [](const auto& entry) { return entry.value.size(); });
+  if (largest == entries.end() || largest->value.size() <= default_limit)
+    return {};
+  auto agent = fetch(api, {.path = "/v1/agent/self"});
+  auto limit =
+      agent ? number_of(member_of(*agent, "DebugConfig"), "KVMaxValueSize") : 0;
+  if (limit == 0 || largest->value.size() <= limit)
+    return {};
+  return bad_input("the value of " + printable(largest->key) +
+                   " exceeds the limit of " + std::to_string(limit) + " bytes");
 }
 
 struct put_options {
@@ -233,6 +252,8 @@ int kv_import(call& c) {
   auto entries = read_kv_entries(*data);
   if (!entries)
     return c.refuse(entries.failure().text);
+  if (auto ok = check_value_sizes(*api, *entries); !ok)
+    return c.refuse("Error! Nothing was imported", ok);
   prefix = std::string(trimmed(prefix, "/"));
   for (auto& entry : *entries) {
     if (!prefix.empty())

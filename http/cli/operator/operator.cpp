@@ -95,6 +95,8 @@ result<json::value> as_duration(const std::string& text) {
   auto value = parse_duration(text);
   if (!value)
     return value.failure();
+  if (*value < span{})
+    return bad_input("it must not be negative");
   return json::value(format_duration(*value));
 }
 

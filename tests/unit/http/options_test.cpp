@@ -67,7 +67,7 @@ TEST_CASE("a wait is a duration, at least something and at most ten minutes") {
 
 TEST_CASE("a read is stale or consistent or neither, but not both") {
   CHECK(read("stale").read.level == consistency::stale);
-  CHECK(read("stale=false").read.level == consistency::stale);
+  CHECK(read("stale=false").read.level != consistency::stale);
   CHECK(read("consistent").read.level == consistency::consistent);
   CHECK(refusal("stale&consistent") ==
         "400 Cannot specify ?stale with ?consistent, conflicting semantics.");
@@ -100,7 +100,7 @@ TEST_CASE("of several faults the first in a fixed order is told") {
 
 TEST_CASE("answers are pretty when asked for, or always on such a node") {
   CHECK(read("pretty").pretty);
-  CHECK(read("pretty=0").pretty);
+  CHECK_FALSE(read("pretty=0").pretty);
   node_context node;
   node.always_pretty = true;
   CHECK(read("", node).pretty);
