@@ -262,6 +262,16 @@ void node::parts::serve() {
     one->start(*loops.front());
 }
 
+// What the data directory tells about the agent's last run.
+static void add_last_run(const agent_config& config, model::kept_local& kept) {
+  const auto uptime = read_host_uptime();
+  kept.has_run_recently = has_run_recently(config.data_dir, uptime,
+                                           config.checks_policy.status_max_age);
+  kept.has_rebooted = has_rebooted(config.data_dir, uptime);
+  if (!has_saved_results(config.data_dir))
+    kept.results.reset();
+}
+
 node::node(std::unique_ptr<parts> made) : parts_(std::move(made)) {}
 node::~node() = default;
 
@@ -301,13 +311,7 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     if (!kept)
       return kept.failure();
     made->kept = *std::move(kept);
-    made->kept.has_run_recently =
-        has_run_recently(made->config.data_dir, read_host_uptime(),
-                         made->config.checks_policy.status_max_age);
-    made->kept.has_rebooted =
-        has_rebooted(made->config.data_dir, read_host_uptime());
-    if (!has_saved_results(made->config.data_dir))
-      made->kept.results.reset();
+    add_last_run(made->config, made->kept);
   }
   made->core_loop = std::make_unique<io::loop>(made->system);
   for (unsigned i = 0; i < made->plan.count; ++i)

@@ -424,28 +424,6 @@ void on_other_state(leader_client_ptr self) {
     self->send(one, at::lead::value, self->state.leader_is_known);
 }
 
-void on_server_list(leader_client_ptr self, const server_list& known) {
-  auto& state = self->state;
-  if (!state.carrier)
-    return;
-  for (auto& one : known.servers) {
-    auto& there = state.neighbours[one.id];
-    if (std::exchange(there.address, one.address) == one.address ||
-        one.id == state.self)
-      continue;
-    there.raft = caf::actor_cast<raft_peer_actor>(
-        state.carrier->reach(one.address, raft_name, io::priority::bulk));
-    there.sessions = caf::actor_cast<session_expirer_actor>(
-        state.carrier->reach(one.address, sessions_name, io::priority::bulk));
-    there.read_indexes = caf::actor_cast<raft_peer_actor>(
-        state.carrier->reach(one.address, raft_name, io::priority::control));
-    there.renewals =
-        caf::actor_cast<session_expirer_actor>(state.carrier->reach(
-            one.address, sessions_name, io::priority::control));
-    there.rpc_server = nullptr;
-  }
-}
-
 } // namespace
 
 cluster_client_actor::behavior_type

@@ -33,6 +33,9 @@ caf::typed_response_promise<remote_packet>
 forward(leader_client_ptr self, const remote_question& asked);
 void unwatch(leader_client_ptr self, std::uint64_t ticket);
 
+/// Reaches the actors of each server, any of which may become the leader.
+void on_server_list(leader_client_ptr self, const server_list& known);
+
 /// The leader's actor of this kind, or none while no leader is known.
 template <class Handle>
 Handle leader(const leader_client_state& state, const Handle& ours,

@@ -55,9 +55,9 @@ std::string flag_mistake(const flag_set& flags) {
   for (const auto& [name, value, is_separate] : flags.given()) {
     const auto& declared = flags.all().at(name);
     if (is_separate && flags.knows(flag_name_in(value)))
-      return "The flag -" + name + " has no value: -" +
-             std::string(flag_name_in(value)) + " follows it. Write -" + name +
-             "=VALUE.";
+      return "The flag -" + name +
+             " has no value, because another flag follows it. Use the form "
+             "-NAME=VALUE.";
     if (declared.is_for_agent)
       continue;
     if (value.empty() && names_target(name))

@@ -336,11 +336,15 @@ void server_selector::abandon(record& failing, const record& better,
   PRAETOR_ASSERT(&failing != &better);
   PRAETOR_ASSERT(better.is_listed);
   const bool is_quorum = which == &record::quorum;
+  // An election lengthens the other server's probe, but not a ping.
+  const bool may_be_as_slow =
+      !failing.quorum.is_bad() &&
+      now - failing.quorum.awaited_since <
+          slower_quorum_factor * better.quorum.duration &&
+      (!failing.status.awaited ||
+       now - failing.status.awaited_since < better.quorum.duration);
   if (is_quorum &&
-      (now - better.quorum.answered_at < quorum_skew ||
-       (!failing.quorum.is_bad() && grade_of(failing, now) != grade::none &&
-        now - failing.quorum.awaited_since <
-            slower_quorum_factor * better.quorum.duration)))
+      (now - better.quorum.answered_at < quorum_skew || may_be_as_slow))
     return;
   // Both may have recovered from a common cause, such as an election.
   if (auto& own = failing.*which;

@@ -46,7 +46,7 @@ struct cluster_identity {
   wall_ns index_origin = 0;
   /// The first index after the log that the last recovery continued.
   modify_index recovered_at = 0;
-  /// Set only in a cluster's own backup while it is restored: when it was saved.
+  /// Set only while a cluster restores its own backup: when that was saved.
   wall_ns saved_at = 0;
 
   bool is_recovery_of(const generation_id& earlier) const;

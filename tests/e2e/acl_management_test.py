@@ -115,8 +115,9 @@ def update(binary, home):
                      f"-append-node-identity={name}:dc1"), [count] * 4)
     equal(counts("-description=d"), [2, 2, 2, 2])
     contains(run("-role-name=a -append-role-name=b").err, "Cannot combine")
-    equal(counts("-policy-name=a"), [1, 2, 0, 0])
-    equal(counts("-policy-name=a", "-id"), [1, 0, 0, 0])
+    equal(counts("-policy-name=a"), [1, 2, 2, 2])
+    contains(run("-policy-name=a", "-id").err, "that no flag names")
+    equal(counts("-policy-name=a -no-merge", "-id"), [1, 0, 0, 0])
 
 
 if __name__ == "__main__":

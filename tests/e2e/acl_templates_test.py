@@ -174,7 +174,8 @@ def commands(binary, home):
                             ("token", "-role-name=r", "AccessorID")):
         created = record(f"{kind} create {name}",
                          f"-templated-policy-file={file}")
-        update = f"{kind} update -id={created[key]}"
+        flag = "-id" if kind == "role" else "-accessor-id"
+        update = f"{kind} update {flag}={created[key]}"
         equal(record(update, "-append-templated-policy=builtin/service",
                      "-var=name:web")["TemplatedPolicies"],
               [link("node:a"), link("dns"), link("service:web")])

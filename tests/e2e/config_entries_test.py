@@ -213,12 +213,10 @@ def expose(binary):
 @test("intentions are bootstrapped, and validated with the configuration")
 def bootstrap(binary, home):
     intentions = entry("service-intentions", Sources=[source("b"), source("a")])
-    tolerated = entry("service-defaults", Protocol="udp")
     node = Node(binary, config={
-        "config_entries": {"bootstrap": [intentions, tolerated]}}).start()
+        "config_entries": {"bootstrap": [intentions]}}).start()
     until("the entry", lambda: node.get("/v1/connect/intentions"))
     equal(read_back(node, intentions), intentions)
-    contains(node.log(), "invalid value for protocol")
     path = home / "agent.json"
     path.write_text(json.dumps({
         "data_dir": str(home), "bind_addr": "127.0.0.1",

@@ -78,8 +78,9 @@ def outages(binary, home):
     until("prompt followers", lambda: scrape(leader)[CONTACT] < 100, 60)
     idle = scrape_all([*servers, client])
     equal(idle[leader.address]["kvs_apply_count"], 0)
-    for name in "state_nodes", "raft_applied_index", "session_ttl_active":
-        equal(idle[client.address][name], 0)
+    equal(idle[client.address]["session_ttl_active"], 0)
+    for name in "state_nodes", "raft_applied_index":
+        check(name not in idle[client.address], f"a client exports {name}")
     client.put("/v1/session/create", {"TTL": "1h", "Node": "s0"})
     for number in range(20):
         leader.put(f"/v1/kv/{number}", "value")

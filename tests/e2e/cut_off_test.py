@@ -92,7 +92,8 @@ def cut_off_server(binary, home):
     def start(number, *flags):
         pod = Pod(number)
         flags += (f"-node=n{number}", "-retry-join=10.99.0.12")
-        config = FAST | {"addresses": {"dns": "0.0.0.0"}, "retry_interval": "1s"}
+        config = FAST | {"addresses": {"dns": "0.0.0.0"},
+                         "retry_interval": "1s"}
         node = NetworkNode(
             pod, binary, *flags, config=config, data_dir=home / str(number)
         )

@@ -100,7 +100,11 @@ def definitions(binary, home):
         check(not (home / "ran").exists(), "the script has run")
         register(agent, "NAS", echo=target.definition)
         agent.until_check("echo", "passing")
-        agent.put("/v1/catalog/register", {"Node": "NAS", "Address": "::1"})
+        node = {"Node": "NAS", "Address": "::1"}
+        agent.put("/v1/catalog/register", node)
+        equal(agent.get(LIST)["Total"], 7, "checks after omitting the mark")
+        agent.put("/v1/catalog/register",
+                  node | {"NodeMeta": {"external-node": "false"}})
         equal(agent.get(LIST)["Total"], 0)
         wait("no finding", lambda: "xternal" not in agent.cli("doctor").out)
         equal(agent.stop(), 1, "the exit code of a server that does not leave")

@@ -47,7 +47,7 @@ def repetition(binary):
 
     token = "token", "-description=a", APPLICATION, "-var=name:userService"
     for command, change in (
-        (("policy", "-name=p", '-rules=acl = "read"'), "-rules="),
+        (("policy", "-name=p"), '-rules=acl = "read"'),
         (("role", "-name=r", "-policy-name=p"), "-service-identity=web"),
         (token, "-var=name:other"),
         (token, "-expires-ttl=1h"),

@@ -128,7 +128,8 @@ def keeping(binary, home):
     recover(binary, survivor, "-rejoin").ok()
     survivor.launch()
     until("the chosen history", lambda: (
-        survivor.is_ready() and is_value(survivor, "later", b"3", "&stale")), 90)
+        survivor.is_ready()
+        and is_value(survivor, "later", b"3", "&stale")), 90)
 
 
 @test("a server that waits for others lists no peers")

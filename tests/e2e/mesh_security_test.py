@@ -29,7 +29,7 @@ def deny_path(node, **match):
         {"Name": "web", "Permissions": [{"Action": "deny", "HTTP": match}]}])
 
 
-@test("what cannot be enforced is rejected by the API, and reported in files")
+@test("what cannot be enforced is rejected, in the API and in files")
 def rejected(binary, home):
     node = Node(binary).start()
     proxy = {"DestinationServiceName": "db", "EnvoyExtensions": AUTHORIZER}
@@ -60,7 +60,7 @@ def rejected(binary, home):
         file.write_text(json.dumps({"data_dir": str(home),
                                     "bind_addr": "127.0.0.1", **settings}))
         output = run(binary, "validate", str(file))
-        equal(output.code, 0, f"the exit code for {settings}")
+        equal(output.code, 1, f"the exit code for {settings}")
         contains(output.out + output.err, name)
     for settings, name in (
             ({"default_intention_policy": "Deny"}, "default_intention_policy"),

@@ -55,17 +55,22 @@ def rejected(binary):
 
 
 @test("stored headers reveal no secret of the caller's Envoy", extended=True)
-def stored_headers(binary):
+def stored_headers(binary, home, released):
     headers = {f"x-{i}": value for i, value in enumerate(FROM_ENVIRONMENT)}
     headers["x-client"] = "%DOWNSTREAM_REMOTE_ADDRESS%"
-    # Entries from a file are stored with a warning.
-    node = ManagedNode(binary, config={**SETTINGS, "config_entries": {
-        "bootstrap": [
-            {"Kind": "service-defaults", "Name": "db", "Protocol": "http"},
-            *entries_with(headers)[:2]]}}).start()
-    node.environment["PLANTED"] = "planted-secret"
+    # The previous release stores entries from a file with a warning.
+    node = ManagedNode(released, "-server", "-bootstrap", data_dir=home,
+                       config={"connect": {"enabled": True},
+                               "ports": {"grpc": 8502}, **SETTINGS})
+    node.define("entries", {"config_entries": {"bootstrap": [
+        {"Kind": "service-defaults", "Name": "db", "Protocol": "http"},
+        *entries_with(headers)[:2]]}})
+    node.start()
     until("the entries", lambda: node.http(
         "GET", "/v1/config/service-splitter/db").status == 200)
+    node.binary = binary
+    node.define("entries", {})
+    node.restart().environment["PLANTED"] = "planted-secret"
     register(node, "db", 8080, 21000)
     register(node, "web", 8081, 21001, [("db", 9191)])
     intend(node, "web", "db", "allow")

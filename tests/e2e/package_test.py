@@ -227,7 +227,7 @@ def boot(binary):
         join = "PRAETOR_JOIN_TOKEN=$(cat client.token) praetor cluster join"
         mistake = machine.run(f"{join} -bind=nowhere")
         equal(mistake.code, 1)
-        contains(mistake.err, "nowhere")
+        contains(mistake.err, "bind_addr")
         contains(machine.run(f"{join} -node=web").ok().err, "keeps trying")
         shown = machine.run("systemctl show praetor-join; ls -l /run/*.token")
         check("praetor1_" not in shown.out, "others can read the token")
@@ -263,7 +263,8 @@ def old_systemd(binary):
     settings = "resolvectl dns && resolvectl domain"
     with Machine(system(binary)) as machine:
         machine.run("apt-get install -y systemd-resolved && "
-                    "apt-get install -y ./build/praetor_*.deb").ok()
+                    "apt-get install -y ./build/praetor_*.deb && "
+                    "systemctl enable --now praetor").ok()
         contains(machine.run(settings).ok().out, "~consul")
         machine.run(f"echo '{wrapper}' >/usr/sbin/systemctl && "
                     "chmod +x /usr/sbin/systemctl").ok()

@@ -42,14 +42,14 @@ def acl_records(binary, home):
     contains(preview.ok().out, f"delete token {token['AccessorID']} (later)")
     secret = (server.data_dir / "cluster/admin-token").read_text()
 
-    def restore(kind, name, *flags):
+    def restore(kind, name, *flags, at=good):
         return client.cli(
             "acl",
             kind,
             "restore",
             f"-token={secret}",
             f"-name={name}",
-            f"-at={good}",
+            f"-at={at}",
             *flags,
         )
 
@@ -66,15 +66,15 @@ def acl_records(binary, home):
     *_, of_host = server.admin(
         "GET", f"/v1/changes?kind=policy&before={empty + 1}"
     ).json()
-    before_join = f"-at={of_host['Index'] - 1}"
-    contains(restore("policy", of_host["Name"], before_join).err, "depends on")
+    before_join = restore("policy", of_host["Name"], at=of_host["Index"] - 1)
+    contains(before_join.err, "depends on")
     contains(restore("policy", "typo").err, "did not exist")
     equal(allows(server, token), False)
     restore("policy", "p").ok()
     equal(allows(server, token), True)
     contains(restore("policy", "p").ok().out, "Nothing differs")
     for record in ("policy", "p"), ("role", "r"):
-        contains(restore(*record, f"-at={empty}").ok().out, "Deleted")
+        contains(restore(*record, at=empty).ok().out, "Deleted")
     contains(restore("role", "r").ok().err, "is left out")
     equal(allows(server, token), False)
     restore("policy", "p").ok()

@@ -65,7 +65,7 @@ def _(binary, home):
     until("the permitted program runs", marker.exists)
 
 
-@test("a stored program is dropped once the API has no permit")
+@test("a stored program stays critical once the API has no permit")
 def _(binary, home):
     marker = home / "ran"
     node = Node(binary, "-server", "-bootstrap", "-enable-script-checks",
@@ -77,7 +77,8 @@ def _(binary, home):
     node.restart()
     check("shop-sidecar-proxy" in node.get("/v1/agent/services"),
           "the sidecar is restored")
-    equal(node.get("/v1/agent/checks"), {}, "the checks")
+    equal([one["Status"] for one in node.get("/v1/agent/checks").values()],
+          ["critical"], "the checks")
     node.until_log(DISABLED)
 
 

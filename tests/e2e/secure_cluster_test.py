@@ -194,6 +194,8 @@ def revoke(server, host):
     """Revokes a running host, and returns the keys that were not replaced."""
     before = server.keys()
     tokens = len(server.get("/v1/acl/tokens"))
+    if host.argument.startswith("praetor1_"):  # others share it
+        server.admin("cluster", "token", "revoke", host.argument).ok()
     contains(server.admin("cluster", "revoke", host.name).ok().out,
              f"Revoked {host.name}.")
     check(len(server.get("/v1/acl/tokens")) < tokens, "its tokens are deleted")

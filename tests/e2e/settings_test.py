@@ -41,8 +41,10 @@ def request_limits(binary, home):
         node.get("/v1/operator/raft/configuration")
     contains(server.cli("doctor").out, "raise limits.request_limits")
     for typo in {"mode": "enforce"}, {"read_rate": "1"}, {"readrate": 1}:
-        limit(**typo)
-        server.until_log(f"limits.request_limits.{next(iter(typo))}")
+        server.define("limits", {"limits": {"request_limits": typo}})
+        contains(server.cli("reload").err,
+                 f"limits.request_limits.{next(iter(typo))}")
+        equal(server.http("GET", "/v1/kv/a").status, 429, "the former limit")
     limit(mode="enforcing", read_rate=1)
     for status in 200, 429, 200:
         until(f"status {status}", lambda wanted=status:

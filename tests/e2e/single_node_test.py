@@ -127,7 +127,7 @@ def kv_files(binary, home):
     equal(node.http("GET", "/v1/kv/file?raw").text, "from a file", "value")
     equal(node.http("GET", "/v1/kv/input?raw").text, "from a pipe", "value")
     tree = node.cli("kv", "export").ok().out
-    node.cli("kv", "delete", "-recurse", "").ok()
+    node.cli("kv", "delete", "-recurse").ok()
     contains(node.cli("kv", "import", "-", stdin=tree).ok().out,
              "Imported: file")
     equal(node.cli("kv", "export").ok().out, tree, "the tree")

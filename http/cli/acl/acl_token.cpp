@@ -33,6 +33,19 @@ void declare_merges(flag_set& flags, kept_grants& kept) {
       "Add to the existing node identities instead of replacing them.");
 }
 
+// It must follow the declaration of the -append flags.
+void declare_no_merge(flag_set& flags, bool& drops_links) {
+  flags.boolean("no-merge", drops_links,
+                "Remove all policies, roles, identities and templated "
+                "policies that are not specified.");
+  for (const auto& [name, declared] : flags.all())
+    if (name.starts_with("append-"))
+      flags.excludes("no-merge", {name});
+  flags.excludes("no-merge",
+                 {"merge-policies", "merge-roles", "merge-service-identities",
+                  "merge-node-identities"});
+}
+
 // The kinds of links that no flag replaces.
 kept_grants with_unnamed(kept_grants kept, const grants& replacing) {
   kept.policies |= !replacing.has_policies();
@@ -220,15 +233,7 @@ int acl_token_update(call& c) {
                "of links that is neither specified nor merged.");
   c.flags.excludes("id", {"accessor-id"});
   bool drops_links = false;
-  c.flags.boolean("no-merge", drops_links,
-                  "Remove all policies, roles, identities and templated "
-                  "policies that are not specified.");
-  for (const auto& [name, declared] : c.flags.all())
-    if (name.starts_with("append-"))
-      c.flags.excludes("no-merge", {name});
-  c.flags.excludes("no-merge",
-                   {"merge-policies", "merge-roles", "merge-service-identities",
-                    "merge-node-identities"});
+  declare_no_merge(c.flags, drops_links);
   c.flags.text("description", description, "Description of the token.");
   declare_merges(c.flags, kept);
   c.flags.boolean("upgrade-legacy", renews,

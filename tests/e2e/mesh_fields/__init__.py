@@ -76,7 +76,7 @@ class Invalid(Rejected):
 
 
 class Warned(Invalid):
-    """The write succeeds, because a release has accepted the value. The agent
+    """The write succeeds, because Consul accepts the value too. The agent
     logs `error`, and Envoy accepts its configuration."""
 
 

@@ -3,7 +3,7 @@ gateways."""
 
 from gateway_support import Certificate, sds, sds_clusters, sds_server
 
-from mesh_fields import Adds, Invalid, NotForEnvoy, Removes, Warned
+from mesh_fields import Adds, Invalid, NotForEnvoy, Removes
 
 CIPHER = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"
 
@@ -56,7 +56,7 @@ def header_rows(path, side):
     return [Adds(f"{path}.Add", {"a": "b"}, added + "}"),
             Adds(f"{path}.Set", {"a": "b"}, added + ",append_action:OVERWRITE"),
             Adds(f"{path}.Remove", ["a"], side + r"_headers_to_remove:\[a"),
-            Warned(f"{path}.Set", {":path": "/"}, ":path")]
+            Invalid(f"{path}.Set", {":path": "/"}, ":path")]
 
 
 def passive_rows(path):
@@ -120,7 +120,7 @@ ROWS = [
     *passive_rows("ingress-gateway.Defaults"),
     Adds("ingress-gateway.Defaults.PassiveHealthCheck.MaxFailures", 7,
          "consecutive_5xx:7", {f"{SERVICE}.PassiveHealthCheck.Interval": "1s"}),
-    Warned(f"{LISTENER}.Port", 70000),
+    Invalid(f"{LISTENER}.Port", 70000),
     *on("out",
         Adds(f"{LINK}.Name", "news", r"server_names:\[news"),
         Adds(f"{LINK}.CAFile", "$CERT", "trusted_ca:{filename:$CERT"),

@@ -73,17 +73,18 @@ def all_format_commands():
 
 def access_log_rows(logs):
     enabled = {f"{logs}.Enabled": True}
+    mistake = Warned if logs.startswith(OWN) else Invalid
     return [
         Adds(f"{logs}.Enabled", True, "StdoutAccessLog"),
         Adds(f"{logs}.DisableListenerLogs", True,
              "^(?!.*response_flag_filter).*StdoutAccessLog", enabled),
         Adds(f"{logs}.Type", "stderr", "StderrAccessLog", enabled),
-        Warned(f"{logs}.Type", "syslog"),
-        Warned(f"{logs}.Type", "file", "Path"),
+        mistake(f"{logs}.Type", "syslog"),
+        mistake(f"{logs}.Type", "file", "Path"),
         Adds(f"{logs}.Path", "$HOME/log", "path:$HOME/log", enabled,
              along={f"{logs}.Type": "file"}),
         Adds(f"{logs}.JSONFormat", '{"a": "%REQ(:PATH):9%"}', "{a:%", enabled),
-        Warned(f"{logs}.JSONFormat", "{"),
+        mistake(f"{logs}.JSONFormat", "{"),
         Warned(f"{logs}.JSONFormat", '{"a": ["%RESPONSE_COD%"]}'),
         Adds(f"{logs}.TextFormat", "all " + all_format_commands(),
              "inline_string:all", enabled),

@@ -1,6 +1,6 @@
 """Transparent mode, permissive mutual TLS and external destinations."""
 
-from mesh_fields import Adds, NotForEnvoy, Removes, Warned
+from mesh_fields import Adds, Invalid, NotForEnvoy, Removes, Warned
 
 TRANSPARENT = {"registration.Proxy.Mode": "transparent"}
 ALLOW_PERMISSIVE = "mesh.AllowEnablingPermissiveMutualTLS"
@@ -23,7 +23,7 @@ def permissive_rows(field):
     return [
         Adds(field, "permissive", "destination_port:8080",
              given={**TRANSPARENT, ALLOW_PERMISSIVE: True}),
-        Warned(field, "lenient")]
+        Invalid(field, "lenient")]
 
 
 ROWS = [
@@ -47,5 +47,5 @@ ROWS = [
          r"domains:\[a-b.test", given=WITH_DESTINATION),
     Adds(f"{DESTINATION}.Port", 81, "destination_port:81",
          given=WITH_DESTINATION),
-    Warned(f"{DESTINATION}.Port", 0, given=WITH_DESTINATION),
+    Invalid(f"{DESTINATION}.Port", 0, given=WITH_DESTINATION),
 ]

@@ -52,15 +52,15 @@ def setting_rows():
                 (f"{UPSTREAM}.Config.{key}", {}), (f"{DEFAULTS}.{name}", {}),
                 (f"{OVERRIDE}.{name}", {f"{OVERRIDE}.Name": "db"})):
             yield Adds(field, value, pattern, given)
-            is_mistyped = (invalid in ("soon", "many", "often")
+            is_rejected = (invalid in ("soon", "many", "often", "even", "-1s")
                            and UPSTREAM not in field)
-            row = Invalid if is_mistyped else Warned
+            row = Invalid if is_rejected else Warned
             yield row(field, invalid, error, given)
 
 
 ROWS = [
     Adds(f"{UPSTREAM}.DestinationName", "api", "cluster:api.default"),
-    Warned(f"{UPSTREAM}.DestinationName", "*"),
+    Invalid(f"{UPSTREAM}.DestinationName", "*"),
     Adds(f"{UPSTREAM}.DestinationType", "prepared_query", "dc1.query"),
     *(Rejected(f"{UPSTREAM}.Destination{scope}", "east")
       for scope in ("Namespace", "Partition")),
@@ -72,7 +72,7 @@ ROWS = [
     Warned(f"{UPSTREAM}.LocalBindPort", 65536),
     Adds(f"{UPSTREAM}.LocalBindSocketPath", "$HOME/db", "path:$HOME/db",
          along=NO_PORT),
-    Warned(f"{UPSTREAM}.LocalBindSocketPath", "$HOME/db"),
+    Invalid(f"{UPSTREAM}.LocalBindSocketPath", "$HOME/db"),
     Warned(f"{UPSTREAM}.LocalBindSocketPath", "/a" * 60, given=NO_PORT),
     Adds(f"{UPSTREAM}.LocalBindSocketMode", "0600", "mode:384", SOCKET),
     Invalid(f"{UPSTREAM}.LocalBindSocketMode", "rw", given=SOCKET),
@@ -81,7 +81,7 @@ ROWS = [
          {OVERRIDE: {"Name": "api", "ConnectTimeoutMs": 7000}}),
     Removes(f"{OVERRIDE}.Peer", "east", "connect_timeout:7s",
             {OVERRIDE: {"Name": "db", "ConnectTimeoutMs": 7000}}),
-    Warned(f"{DEFAULTS}.Name", "db"),
+    Invalid(f"{DEFAULTS}.Name", "db"),
     Warned(f"{DEFAULTS}.Peer", "east"),
     *(NotForEnvoy(f"{DEFAULTS}.{field}", "is only for overrides")
       for field in ("Name", "Peer")),

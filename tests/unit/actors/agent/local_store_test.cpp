@@ -342,7 +342,7 @@ TEST_CASE_FIXTURE(agent_with_files, "a registration that the disk refuses is "
   CHECK(has_service("web"));
 }
 
-TEST_CASE_FIXTURE(agent_with_files, "a kept script is dropped when scripts are "
+TEST_CASE_FIXTURE(agent_with_files, "a kept script is critical if scripts are "
                                     "not enabled any more") {
   model::kept_check script;
   script.definition.id = script.definition.name = "script";
@@ -350,8 +350,8 @@ TEST_CASE_FIXTURE(agent_with_files, "a kept script is dropped when scripts are "
   script.definition.interval = 10s;
   REQUIRE(open().save(script));
   start();
-  CHECK(status_of("script") == "absent");
-  CHECK(load().checks.empty());
+  CHECK(status_of("script") == "critical");
+  CHECK(load().checks.size() == 1);
 }
 
 } // namespace local_store_test

@@ -103,7 +103,9 @@ TEST_CASE("a service is registered as its body says") {
   CHECK(replace("?replace-existing-checks"));
   CHECK(replace("?replace-existing-checks=true"));
   CHECK_FALSE(replace("?replace-existing-checks=false"));
-  CHECK_FALSE(replace("?replace-existing-checks=maybe"));
+  CHECK(at.reply("PUT", "/v1/agent/service/register?replace-existing-checks=x",
+                 R"({"Name":"web"})")
+            .starts_with("400 Invalid value"));
   CHECK(at.reply("PUT", "/v1/agent/service/register", "{") ==
         "400 Request decode failed: unexpected EOF");
 }
