@@ -3,7 +3,7 @@ gateways."""
 
 from gateway_support import Certificate, sds, sds_clusters, sds_server
 
-from mesh_fields import Adds, Invalid, NotForEnvoy, Removes
+from mesh_fields import Adds, Invalid, NotForEnvoy, Removes, Warned
 
 CIPHER = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"
 
@@ -56,7 +56,8 @@ def header_rows(path, side):
     return [Adds(f"{path}.Add", {"a": "b"}, added + "}"),
             Adds(f"{path}.Set", {"a": "b"}, added + ",append_action:OVERWRITE"),
             Adds(f"{path}.Remove", ["a"], side + r"_headers_to_remove:\[a"),
-            Invalid(f"{path}.Set", {":path": "/"}, ":path")]
+            (Invalid if path.startswith("ingress") else Warned)(
+                f"{path}.Set", {":path": "/"}, ":path")]
 
 
 def passive_rows(path):
