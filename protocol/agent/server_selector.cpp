@@ -375,8 +375,9 @@ void server_selector::abandon(record& failing, const record& better,
     failing.failed_at = now;
   }
   output_.abandoned.push_back(failing.id);
-  if (is_quorum && grade_of(failing, now) == grade::none)
-    output_.lost.push_back(failing.id);
+  if (is_quorum)
+    (grade_of(failing, now) == grade::none ? output_.lost : output_.cut_off)
+        .push_back(failing.id);
 }
 
 // The level rises with any response, but falls only once each server has

@@ -49,6 +49,8 @@ struct selector_output {
   std::vector<node_id> abandoned;
   /// They do not even respond to pings, so their writes are probably lost.
   std::vector<node_id> lost;
+  /// They respond, but cannot reach the leader that another server reaches.
+  std::vector<node_id> cut_off;
   /// When to call `advance`, unless there is input before.
   std::optional<instant> next;
 };

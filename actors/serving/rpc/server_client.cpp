@@ -103,6 +103,7 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
         job->ticket = ticket;
         self->state.asked[ticket] = {self->state.chosen().rpc_server, job};
         job->body_bytes = (*command.data).size();
+        job->is_sync = command.credentials != nullptr;
         if (command.credentials && self->state.chosen().takes_agent_tokens)
           ask_first_server<model::outcome>(self, job, &server::rpc_server,
                                            finish, at::propose::value, command,

@@ -107,6 +107,7 @@ struct server_client_state : server_client_parts {
     pace expected = pace::quick;
     std::size_t body_bytes = 0;
     bool is_urgent = false; // it must not queue behind writes
+    bool is_sync = false;   // the agent repeats it safely after any failure
     bool is_canceled = false;
     bool requires_current = false; // in its latest attempt
     int stale_refusals = 0;

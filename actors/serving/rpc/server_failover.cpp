@@ -67,13 +67,15 @@ void abandon(server_client_state::job& job, const std::string& cause) {
 }
 
 // Sending these writes again could execute them twice.
-void fail_lost_writes(server_client_state& state, const node_id& id) {
+void fail_lost_writes(server_client_state& state, const node_id& id,
+                      bool only_syncs) {
   auto usual =
       std::max(state.usual_response_time.value_or(span{}),
                state.carrier->round_trip(state.servers.at(id).address));
   auto wait = std::max(lost_write_wait, usual * lost_write_round_trips);
   auto is_lost = [&](const server_client_state::attempt& sent) {
     return sent.server == id && sent.request->expected == job_pace::quick &&
+           (sent.request->is_sync || !only_syncs) &&
            state.time->now() >= sent.sent_at + wait;
   };
   for (auto& job : take_attempts(state, state.attempts, is_lost))
@@ -96,7 +98,11 @@ void leave_servers(server_client_ptr self,
     if (move_reads(self, id))
       tick_soon(self);
   for (const auto& id : output.lost)
-    fail_lost_writes(self->state, id);
+    fail_lost_writes(self->state, id, false);
+  // A client's write may still finish there, but a check's result must not
+  // wait.
+  for (const auto& id : output.cut_off)
+    fail_lost_writes(self->state, id, true);
 }
 
 std::map<node_id, agent::server_load> server_loads(server_client_state& state) {

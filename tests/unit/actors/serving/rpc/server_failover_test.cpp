@@ -5,6 +5,7 @@
 #include "actors/serving/rpc/status_probe.hpp"
 
 #include "tests/support/actor_world.hpp"
+#include "tests/support/proposals.hpp"
 
 #include <doctest/doctest.h>
 
@@ -25,6 +26,7 @@ struct fake_server {
   server_tag tag{};
   std::string last_target;
   caf::typed_response_promise<remote_reply> held;
+  caf::typed_response_promise<model::outcome> held_sync;
   caf::actor actor;
 
   caf::message_handler handlers(caf::event_based_actor* self) {
@@ -46,6 +48,9 @@ struct fake_server {
           else if (responds)
             held.deliver(reply({errc::ok, {}}));
           return promise;
+        },
+        [=, this](at::propose, const proposal&, const agent_credentials&) {
+          return held_sync = self->make_response_promise<model::outcome>();
         },
         [=, this](at::probe) {
           ++probes;
@@ -228,6 +233,19 @@ TEST_CASE_FIXTURE(failover_fixture,
   current->responds_to_pings = false;
   world.pass(1s);
   CHECK(write->value);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "the agent's own write leaves a server that "
+                  "is cut off from the leader") {
+  auto command = tests::received_proposal("check");
+  command.credentials = std::make_shared<const agent_credentials>();
+  auto sync = world.ask<model::outcome>(gateway, at::propose::value, command);
+  auto write = call("PUT");
+  CHECK(sync->pending());
+  world.pass(2 * lost_write_wait);
+  CHECK(sync->value.value_or(model::outcome{}).failure.code == errc::in_doubt);
+  CHECK(write->pending());
 }
 
 TEST_CASE_FIXTURE(failover_fixture,
