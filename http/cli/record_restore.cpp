@@ -75,7 +75,7 @@ int run_record_restore(call& c, const std::string& kind) {
       return "Must specify -at, an index from: praetor changes -kind=" + kind;
     if (has_condition != (unchanged_since != 0))
       return "Must specify -cas and -modify-index together";
-    return c.excess(0);
+    return {};
   });
   if (!api)
     return api.exit_code();

@@ -178,7 +178,7 @@ int cluster_adopt(call& c) {
                "Defaults to consul-agent-ca.pem.");
   c.flags.text("key", key_file,
                "Private key of that CA. Defaults to consul-agent-ca-key.pem.");
-  auto api = c.begin([&] { return c.excess(0); }, context);
+  auto api = c.begin(no_problem, context);
   if (!api)
     return api.exit_code();
   const auto& how = api->how();

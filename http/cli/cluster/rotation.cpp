@@ -150,7 +150,7 @@ int rotate_cluster_key(call& c, const char* field, const std::string& name) {
       "force", force,
       "Proceed even if that locks out live client agents, members that are "
       "not enrolled, or federated datacenters.");
-  auto api = c.begin([&] { return c.excess(0); });
+  auto api = c.begin();
   if (!api)
     return api.exit_code();
   auto request = api->write("POST", rotation_path);

@@ -83,8 +83,6 @@ int cluster_init(call& c) {
                    "Defaults to 72h.");
   if (auto code = c.parse())
     return *code;
-  if (auto excess = c.excess(0); !excess.empty())
-    return c.misuse(excess);
   if (auto ok = model::check_certificate_ttl(setup.certificate_ttl); !ok)
     return c.refuse("Invalid -certificate-ttl", ok);
   return run_host_setup(c, setup);

@@ -61,8 +61,6 @@ int join_token_generate(call& c) {
                 "Without it, each host needs -retry-join.");
   if (auto code = c.parse())
     return *code;
-  if (auto excess = c.excess(0); !excess.empty())
-    return c.misuse(excess);
   if (addresses.size() > model::join_addresses_max)
     return c.misuse("Specify -address at most 16 times");
   for (const auto& address : addresses)

@@ -119,7 +119,7 @@ int kubernetes_pre_stop(call& c) {
   span timeout = std::chrono::minutes(1);
   c.flags.duration("timeout", timeout,
                    "How long to wait for the other servers. Defaults to 1m.");
-  auto api = c.begin([&] { return c.excess(0); }, context);
+  auto api = c.begin(no_problem, context);
   if (!api)
     return api.exit_code();
   auto pod = find_server_pod(client::system_io());

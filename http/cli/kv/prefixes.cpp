@@ -47,7 +47,7 @@ result<std::vector<std::string>> names_with_prefix(const client::client& api,
   auto request = for_any_key(api.write("GET", "/v1/kv/" + prefix));
   request.query.insert(request.query.end(), {{"keys", ""}, {"separator", "/"}});
   auto response = api.call(request);
-  // Whoever may not list a prefix may not change all of it either.
+  // A token that may not list the prefix lacks key:write for it as well.
   if (response && response->status == 403)
     return std::vector<std::string>();
   auto names = client::json_body_or(response, boost::json::array());

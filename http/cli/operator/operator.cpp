@@ -263,7 +263,7 @@ int raft_transfer_leader(call& c) {
   c.flags.text("id", id,
                "ID of the server to become the leader. By default, the leader "
                "chooses a voter.");
-  auto api = c.begin([&] { return c.excess(0); });
+  auto api = c.begin();
   if (!api)
     return api.exit_code();
   auto request = api->write("POST", "/v1/operator/raft/transfer-leader");

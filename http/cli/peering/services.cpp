@@ -45,7 +45,7 @@ int services_export(call& c) {
       return "Missing the required -name flag";
     if (split_list(peers, ',').empty())
       return "Missing the required -consumer-peers flag";
-    return c.excess(0);
+    return {};
   });
   if (!api)
     return api.exit_code();
