@@ -23,7 +23,6 @@ struct node_context {
   std::string ui_dir;           // of a web view that is not ours
   /// Returns `enable_debug`, which a reload can change.
   std::function<bool()> debug = [] { return false; };
-  std::string command_line; // as the kernel has it: a zero after each word
   std::uint64_t kv_value_bytes_max = 512 * 1024;
   std::uint64_t txn_bytes_max = 512 * 1024;
   span session_ttl_min = std::chrono::seconds(10);
@@ -60,6 +59,11 @@ struct node_context {
   std::function<modify_index()> bootstrap_reset = {};
   /// http_config.allowed_hosts; empty: the agent answers to any name.
   std::vector<std::string> allowed_hosts = {};
+  /// The HTTP port, if a loopback listener there serves without a token; or 0.
+  int open_loopback_port = 0;
+  /// The names of the node and of its machine.
+  std::vector<std::string> own_names = {};
+  std::string alt_domain = {};
   /// Whether a connection that no intention matches is denied.
   bool intentions_deny_by_default = false;
   bool validates_kv_keys = false;

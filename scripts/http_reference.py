@@ -39,8 +39,9 @@ with request and response schemas, at `GET /v1/openapi.json`.
   JSON body, which may be `{}`.
 - A list of tokens accepts one of its four filters at a time.
 - A list of configuration entries omits those that the token cannot read. Every
-  token can read `proxy-defaults`. Lists of kinds other than `service-defaults`
-  reject `filter`.
+  token can read `proxy-defaults` and use `merge-central-config`, except that
+  the anonymous one needs `mesh:read` or `service:write`. Lists of kinds other
+  than `service-defaults` reject `filter`.
 - The permission applies when ACLs are enabled. *Filtered* means that the
   request succeeds without it, but omits the results that the token cannot read.
 
@@ -65,7 +66,7 @@ TOPICS = {
     "Agent": ["agent"],
     "Catalog": ["catalog"],
     "Health": ["health"],
-    "KV store and transactions": ["kv", "kv-restore", "txn"],
+    "KV store and transactions": ["kv", "kv-restore", "kv-history", "txn"],
     "Sessions": ["session"],
     "Change history": ["changes", "record-restore"],
     "Prepared queries": ["query"],

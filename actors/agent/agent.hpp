@@ -58,6 +58,7 @@ struct owner_lookup {
 struct running_checker {
   health_checker_actor actor;
   model::packed_definition definition; // as it is probed
+  bool is_from_files = false;
 };
 
 /// Of an instance that is overdue for automatic deregistration.

@@ -78,6 +78,7 @@ bool is_probed_unchanged(const agent_state& state, const std::string& id) {
   auto check = state.local.checks.find(id);
   return running != state.checkers.end() && check != state.local.checks.end() &&
          check->second.definition.kind() != "ttl" &&
+         running->second.is_from_files == check->second.from_files &&
          model::is_same_check(running->second.definition, as_probed(state, id));
 }
 
@@ -105,6 +106,7 @@ void start_checker(agent_ptr self, const std::string& id,
   made.output = found->second.own_output();
   made.client = state.memory.owner_of(made.definition.open());
   made.seed = state.rng.next();
+  made.is_from_files = found->second.from_files;
   if (kind == "ttl")
     made.ttl_left = state.core.resume_ttl(id, state.context->wall_ms());
   else
@@ -113,8 +115,8 @@ void start_checker(agent_ptr self, const std::string& id,
     made.prompt_among = state.local.checks.size();
   auto actor = io::spawn_small(self->system(), state.context->loop,
                                health_checker, made);
-  state.checkers.emplace(id,
-                         running_checker{std::move(actor), made.definition});
+  state.checkers.emplace(id, running_checker{std::move(actor), made.definition,
+                                             made.is_from_files});
 }
 
 void on_report(agent_ptr self, const check_report& news) {

@@ -217,9 +217,11 @@ void health_checker(health_checker_ptr self,
   state.means = parts.means;
   state.client = parts.client;
   state.definition = parts.definition;
-  state.check.emplace(
-      health::make_settings(parts.definition.open(), parts.means->most),
-      parts.status, prng(parts.seed), parts.means->time->now());
+  auto rules =
+      health::make_settings(parts.definition.open(), parts.means->most);
+  rules.may_call_metadata = parts.is_from_files;
+  state.check.emplace(rules, parts.status, prng(parts.seed),
+                      parts.means->time->now());
   if (!parts.output.empty() && !parts.status.empty())
     state.check->restore(parts.status, parts.output);
   if (parts.ttl_left)

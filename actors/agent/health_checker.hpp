@@ -57,6 +57,7 @@ struct health_checker_parts {
   std::optional<std::size_t> prompt_among = {};
   client_id client{};
   bool probes_at_once = false;
+  bool is_from_files = false;
 };
 
 struct health_checker_state;

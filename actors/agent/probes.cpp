@@ -41,22 +41,28 @@ probes::probe_rules_ptr make_probe_rules(const agent_config& config) {
 }
 
 loop_probes::loop_probes(io::loop& on, probes::probe_rules_ptr rules)
-    : loop_(on), rules_(std::move(rules)),
-      tcp_(std::make_shared<probes::tcp_probe_means>()) {
-  tcp_->rules = rules_;
+    : loop_(on) {
+  set_rules(*rules);
+}
+
+void loop_probes::set_rules(probes::probe_rules rules) {
+  for (auto* set : {&of_files_, &of_others_}) {
+    rules.refuses_metadata = set == &of_others_;
+    set->rules = std::make_shared<probes::probe_rules>(rules);
+    set->tcp = std::make_shared<probes::tcp_probe_means>();
+    set->tcp->rules = set->rules;
+    if (set->prober)
+      set->prober->set_rules(set->rules);
+  }
 }
 
 void loop_probes::reload(const agent_config& config) {
   probes::forget_trust();
   loop_.post([this, fresh = *make_probe_rules(config)]() mutable {
     // These two change with a restart only.
-    fresh.allowed = rules_->allowed;
-    fresh.redirect_other_hosts = rules_->redirect_other_hosts;
-    rules_ = std::make_shared<probes::probe_rules>(std::move(fresh));
-    tcp_ = std::make_shared<probes::tcp_probe_means>();
-    tcp_->rules = rules_;
-    if (prober_)
-      prober_->set_rules(rules_);
+    fresh.allowed = of_files_.rules->allowed;
+    fresh.redirect_other_hosts = of_files_.rules->redirect_other_hosts;
+    set_rules(std::move(fresh));
   });
 }
 
@@ -70,6 +76,7 @@ probes::probe loop_probes::start(const model::check_definition& definition,
     on->drain();
   };
   auto* raw = loop_.raw();
+  auto& with = rules.may_call_metadata ? of_files_ : of_others_;
   std::string_view kind = model::kind_of(definition);
   if (kind == "script")
     return probes::start_process(
@@ -82,42 +89,42 @@ probes::probe loop_probes::start(const model::check_definition& definition,
                                    {definition.tcp, rules.timeout,
                                     tls_if(definition.tcp_use_tls, definition),
                                     false},
-                                   then, tcp_);
+                                   then, with.tcp);
   if (kind == "h2ping")
     return probes::start_tcp_probe(
         raw,
         {definition.h2ping, rules.timeout,
          tls_if(definition.h2ping_use_tls, definition), true},
-        then, tcp_);
+        then, with.tcp);
   if (kind == "udp")
-    return probes::start_udp_probe(raw, {definition.udp, rules.timeout, rules_},
-                                   then);
-  return start_by_curl(definition, rules, then);
+    return probes::start_udp_probe(
+        raw, {definition.udp, rules.timeout, with.rules}, then);
+  return start_by_curl(with, definition, rules, then);
 }
 
-probes::probe
-loop_probes::start_by_curl(const model::check_definition& definition,
-                           const health::settings& rules,
-                           probes::probe_callback done) {
-  if (!prober_)
-    prober_ = std::make_unique<probes::http_prober>(loop_.raw(), rules_);
+probes::probe loop_probes::start_by_curl(
+    probe_set& with, const model::check_definition& definition,
+    const health::settings& rules, probes::probe_callback done) {
+  if (!with.prober)
+    with.prober =
+        std::make_unique<probes::http_prober>(loop_.raw(), with.rules);
   std::string_view kind = model::kind_of(definition);
   if (kind == "grpc")
-    return prober_->start_grpc({definition.grpc, definition.grpc_use_tls,
-                                tls_of(definition), rules.timeout},
-                               std::move(done));
+    return with.prober->start_grpc({definition.grpc, definition.grpc_use_tls,
+                                    tls_of(definition), rules.timeout},
+                                   std::move(done));
   if (kind == "docker")
-    return prober_->start_docker({definition.docker_container_id,
-                                  definition.args, rules.timeout,
-                                  rules.output_max_size},
-                                 std::move(done));
+    return with.prober->start_docker({definition.docker_container_id,
+                                      definition.args, rules.timeout,
+                                      rules.output_max_size},
+                                     std::move(done));
   PRAETOR_ASSERT(kind == "http");
   probes::http_probe_options options{
       definition.http, definition.method,    definition.header,
       definition.body, tls_of(definition),   !definition.disable_redirects,
       rules.timeout,   rules.output_max_size};
   options.expected = {definition.expect_status, definition.expect_body};
-  return prober_->start(std::move(options), std::move(done));
+  return with.prober->start(std::move(options), std::move(done));
 }
 
 } // namespace praetor::actors

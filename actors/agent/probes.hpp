@@ -28,15 +28,23 @@ public:
   void reload(const agent_config& config);
 
 private:
-  praetor::io::probe start_by_curl(const model::check_definition& definition,
+  /// Checks with different rules share nothing, not even a connection.
+  struct probe_set {
+    praetor::io::probe_rules_ptr rules;
+    std::shared_ptr<praetor::io::tcp_probe_means> tcp;
+    /// Made when it is first needed: libcurl is large.
+    std::unique_ptr<praetor::io::http_prober> prober;
+  };
+
+  void set_rules(praetor::io::probe_rules rules);
+  praetor::io::probe start_by_curl(probe_set& with,
+                                   const model::check_definition& definition,
                                    const health::settings& rules,
                                    praetor::io::probe_callback done);
 
   io::loop& loop_;
-  praetor::io::probe_rules_ptr rules_;
-  std::shared_ptr<praetor::io::tcp_probe_means> tcp_;
-  /// Made when it is first needed: libcurl is large.
-  std::unique_ptr<praetor::io::http_prober> prober_;
+  probe_set of_files_;
+  probe_set of_others_;
 };
 
 } // namespace praetor::actors

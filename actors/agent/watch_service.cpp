@@ -65,6 +65,7 @@ watch_service::start_handler(const watch_definition& watch,
   definition.tls_skip_verify = callee.tls_skip_verify;
   health::settings rules;
   rules.timeout = callee.timeout;
+  rules.may_call_metadata = true;
   rules.output_max_size = handler_output_max;
   return callers_->start(definition, rules, std::move(done));
 }

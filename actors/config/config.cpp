@@ -22,14 +22,14 @@
 
 namespace praetor::actors {
 
-namespace {
-
 std::string host_name() {
   char name[256] = {}; // POSIX allows 255 bytes
   if (gethostname(name, sizeof name - 1) != 0)
     return {};
   return name;
 }
+
+namespace {
 
 /// Reads one source after another into the same draft.
 class draft_builder {

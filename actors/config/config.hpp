@@ -40,6 +40,9 @@ struct endpoint {
   friend bool operator==(const endpoint&, const endpoint&) = default;
 };
 
+/// The machine's name; empty if it has none.
+std::string host_name();
+
 /// TCP and UDP ports. A port of -1 switches its listener off.
 struct port_settings {
   int dns = 8600;          // above 1023: 53 would need privileges

@@ -9,11 +9,11 @@
 #include "http/records/mesh/encode_stored.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
+#include "protocol/base/ip_network.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
-#include <fstream>
 #include <iterator>
 
 namespace praetor::actors {
@@ -86,9 +86,11 @@ http::limits make_bounds(const agent_config& config) {
 
 namespace {
 
-std::string read_command_line() {
-  std::ifstream in("/proc/self/cmdline", std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
+int loopback_http_port(const agent_config& config) {
+  auto is_loopback = [](auto& one) { return is_loopback_address(one.host); };
+  return std::ranges::any_of(config.addresses.http, is_loopback)
+             ? std::max(config.ports.http, 0)
+             : 0;
 }
 
 } // namespace
@@ -126,7 +128,6 @@ http::node_context make_node_context(const agent_config& config) {
       config.connect.enable_mesh_gateway_wan_federation;
   made.peering = config.peering_enabled;
   made.validates_kv_keys = !config.disable_kv_key_validation;
-  made.command_line = read_command_line();
   made.kv_value_bytes_max = config.limits.kv_max_value_size;
   made.txn_bytes_max = transaction_limit_of(config);
   if (!config.server)
@@ -146,6 +147,10 @@ http::node_context make_node_context(const agent_config& config) {
   made.blocked = config.http.block_endpoints;
   made.disables_coordinates = config.disable_coordinates;
   made.allowed_hosts = config.http.allowed_hosts;
+  made.open_loopback_port =
+      made.denies_by_default ? 0 : loopback_http_port(config);
+  made.own_names = {config.node_name, host_name()};
+  made.alt_domain = config.alt_domain;
   made.translate_wan_addresses = config.translate_wan_addresses;
   made.prometheus = config.telemetry.prometheus_retention_time > span{};
   made.make_id = make_uuid;

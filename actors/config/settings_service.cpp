@@ -157,10 +157,12 @@ constexpr setting service_table[] = {
     FIXED("http_config.allow_write_http_from", config.http.allow_write_from,
           "Networks (CIDR) from which the agent accepts HTTP write requests. "
           "If empty, all are allowed."),
-    FIXED("http_config.allowed_hosts", config.http.allowed_hosts,
-          "Hostnames accepted in the Host header, in addition to IP addresses "
-          "and the agent's DNS domain. This prevents DNS rebinding attacks. If "
-          "empty, all are accepted."),
+    FIXED(
+        "http_config.allowed_hosts", config.http.allowed_hosts,
+        "Hostnames accepted in the Host header, in addition to IP addresses "
+        "and the agent's DNS domain. If empty, all are accepted, except that a "
+        "loopback listener without default-deny ACLs refuses foreign names "
+        "with its own port."),
     FIXED("http_config.response_headers", config.http.response_headers,
           "Headers added to every HTTP response."),
     FIXED("http_config.max_header_bytes", config.http.max_header_bytes,

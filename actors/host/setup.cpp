@@ -97,15 +97,8 @@ error replace_with_agent(std::vector<std::string> words,
 }
 
 void welcome_in_foreground(const agent_config& config) {
-  // A container repeats the command at each start, and needs no more tokens.
-  auto identity = load_host_identity(config.data_dir);
-  if (::isatty(STDOUT_FILENO) == 1 && identity && identity->is_founding)
-    std::thread([config] {
-      if (auto ok = print_welcome(config); !ok)
-        std::cerr << "Failed to create join tokens: " + ok.failure().text +
-                         "\n";
-    }).detach();
-  else if (!config.log.json)
+  // The output is the log here, and `docker run -t` stores it.
+  if (!config.log.json)
     std::cout << http::cli::welcome_without_secrets(config.data_dir);
 }
 

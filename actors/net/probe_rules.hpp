@@ -17,6 +17,7 @@ struct probe_rules {
   network_list allowed;
   /// Whether a redirect may lead to another host or port.
   bool redirect_other_hosts = false;
+  bool refuses_metadata = false;
 
   // The agent's own certificates, where checks are to use them. Without a CA
   // those of the system are trusted.
@@ -30,7 +31,8 @@ struct probe_rules {
   std::string cert_pem;
   std::string key_pem;
 
-  bool may_call(const sockaddr& target) const;
+  /// Why the target must not be called; null if it may be.
+  const char* refusal(const sockaddr& target) const;
 };
 
 using probe_rules_ptr = std::shared_ptr<const probe_rules>;
@@ -41,7 +43,8 @@ struct tls_options {
   std::string server_name; // empty: the host that is called
 };
 
-/// Why a target is not called that `may_call` refuses.
+inline constexpr const char* metadata_target =
+    "only checks in configuration files may call a cloud's metadata address";
 inline constexpr const char* forbidden_target =
     "the address is not allowed by check_allowed_cidrs";
 

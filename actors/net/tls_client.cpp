@@ -5,6 +5,7 @@
 #include "http/pki/certificates.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/ip_address.hpp"
+#include "protocol/health/metadata_addresses.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <openssl/x509v3.h>
@@ -49,11 +50,15 @@ status use_client_certificate(SSL& ssl, const probe_rules& rules) {
 
 } // namespace
 
-bool probe_rules::may_call(const sockaddr& target) const {
-  if (allowed.empty())
-    return true;
+const char* probe_rules::refusal(const sockaddr& target) const {
+  if (allowed.empty() && !refuses_metadata)
+    return nullptr;
   char name[64] = "";
-  return uv_ip_name(&target, name, sizeof name) == 0 && allowed.contains(name);
+  if (uv_ip_name(&target, name, sizeof name) != 0 ||
+      (!allowed.empty() && !allowed.contains(name)))
+    return forbidden_target;
+  return refuses_metadata && health::is_metadata_address(name) ? metadata_target
+                                                               : nullptr;
 }
 
 tls_context::tls_context(probe_rules_ptr rules)

@@ -194,8 +194,9 @@ curl_socket_t http_transfer::open_socket(const curl_sockaddr& address,
   uv_ip_name(&address.addr, name, sizeof name);
   text = name;
   // A file's place in this machine is the operator's choice.
-  if (address.family != AF_UNIX && !rules().may_call(address.addr)) {
-    was_forbidden_ = true;
+  if (const auto* why =
+          address.family == AF_UNIX ? nullptr : rules().refusal(address.addr)) {
+    refusal_ = why;
     return CURL_SOCKET_BAD;
   }
   note_dial(address.addr);
@@ -213,8 +214,8 @@ bool http_transfer::accept_server_name(const std::string& name) {
 }
 
 std::string http_transfer::dial_failure(const std::string& address) const {
-  if (was_forbidden_)
-    return "dial tcp " + address + ": " + forbidden_target;
+  if (refusal_)
+    return "dial tcp " + address + ": " + refusal_;
   long number = 0;
   curl().easy_getinfo(easy(), CURLINFO_OS_ERRNO, &number);
   return number > 0 ? health::dial_error(address, static_cast<int>(number))

@@ -114,7 +114,7 @@ private:
   std::string rejection_;
   bool is_added_ = false;
   bool is_reusable_ = false;
-  bool was_forbidden_ = false;
+  const char* refusal_ = nullptr;
 };
 
 class http_prober::driver

@@ -111,6 +111,17 @@ private:
     return made;
   }
 
+  // What systemd tells the agent alone, and the agent's own secrets.
+  static bool is_private(std::string_view variable) {
+    constexpr std::string_view prefixes[] = {
+        "NOTIFY_SOCKET=",      "WATCHDOG_PID=",       "WATCHDOG_USEC=",
+        "LISTEN_PID=",         "LISTEN_FDS=",         "LISTEN_FDNAMES=",
+        "PRAETOR_JOIN_TOKEN=", "CONSUL_INTRO_TOKEN=", "PRAETOR_LOCAL_CONFIG=",
+        "CONSUL_LOCAL_CONFIG="};
+    return std::ranges::count(prefixes, variable) > 0 ||
+           (variable.starts_with("OTEL_") && variable.ends_with("_HEADERS="));
+  }
+
   // Our environment, with those variables that `variables_` replaces left out.
   std::vector<char*> all_variables() {
     auto made = pointers_to(variables_);
@@ -120,7 +131,7 @@ private:
       bool is_replaced =
           std::any_of(variables_.begin(), variables_.end(),
                       [&](auto& one) { return one.starts_with(name); });
-      if (!is_replaced)
+      if (!is_replaced && !is_private(name))
         made.insert(made.end() - 1, *ours);
     }
     return made;
@@ -138,11 +149,8 @@ private:
     uv_process_options_t options{};
     options.file = args[0];
     options.args = args.data();
-    std::vector<char*> variables;
-    if (!variables_.empty()) {
-      variables = all_variables();
-      options.env = variables.data();
-    }
+    auto variables = all_variables();
+    options.env = variables.data();
     options.stdio = stdio;
     options.stdio_count = 3;
     options.flags = UV_PROCESS_DETACHED; // a session and so a group of its own

@@ -109,12 +109,12 @@ void connecting::fail_to_dial(std::string why) {
 void connecting::connect_next() {
   while (next_ < addresses_.size()) {
     auto& address = addresses_[next_++];
-    if (rules_ &&
-        !rules_->may_call(reinterpret_cast<const sockaddr&>(address))) {
-      note_failure("dial tcp " + current_name() + ": " + forbidden_target);
+    const auto& target = reinterpret_cast<const sockaddr&>(address);
+    if (const auto* why = rules_ ? rules_->refusal(target) : nullptr) {
+      note_failure("dial tcp " + current_name() + ": " + why);
       continue;
     }
-    note_dial(reinterpret_cast<const sockaddr&>(address));
+    note_dial(target);
     if (only_connects() && accepts_at_once(address))
       return on_connection();
     int error = connect(address);

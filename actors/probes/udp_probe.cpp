@@ -34,17 +34,20 @@ protected:
   // the first that may be called and has a route is.
   void on_addresses(socket_addresses found) override {
     int error = 0;
+    const char* refusal = forbidden_target;
     for (auto& one : found) {
       auto& where = reinterpret_cast<const sockaddr&>(one);
-      if (rules_ && !rules_->may_call(where))
+      if (const auto* why = rules_ ? rules_->refusal(where) : nullptr) {
+        refusal = why;
         continue;
+      }
       error = send_to(where);
       if (error == 0)
         return;
       hang_up();
     }
     if (error == 0)
-      return fail("dial udp " + address() + ": " + forbidden_target);
+      return fail("dial udp " + address() + ": " + refusal);
     refuse(error);
   }
 

@@ -4,6 +4,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
+#include "protocol/model/acl/session_owner.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -17,8 +18,9 @@ status authorize_renewal(const serving_parts& with, const std::string& token,
   auto session = newest->catalog.session(id);
   if (!*who || !session)
     return {};
-  return require_stored(**who, model::resource::session, session->node,
-                        model::access::write, "the node of this session");
+  auto ok = require_stored(**who, model::resource::session, session->node,
+                           model::access::write, "the node of this session");
+  return ok ? check_session_owner(**who, session->id) : ok;
 }
 
 // The session's own record answers a renewal, as a list of one.

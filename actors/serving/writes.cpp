@@ -18,6 +18,7 @@
 #include "protocol/base/errors.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
+#include "protocol/model/acl/session_owner.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "protocol/model/local_definitions.hpp"
 #include "storage/state/kv/tree_reads.hpp"
@@ -344,6 +345,9 @@ void execute(const open_request& to, const serving_parts& with,
             {.is_from_agent = kept->is_from_agent,
              .has_open_discovery = with.access->rules().has_open_discovery}))
       return conclude_write(to, kept->response, *no);
+    if (auto* create = std::get_if<model::session_create>(&kept->command))
+      kept->response.session_id = create->session.id =
+          with_session_owner(create->session.id, *who);
     if (!std::holds_alternative<model::acl_change>(kept->command))
       return send_write(to, with, std::move(*kept), who);
     mark(kept->command, newest->acl);

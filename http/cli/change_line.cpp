@@ -22,13 +22,18 @@ std::string value_of(const json::value& key) {
   return bytes ? *bytes : std::string();
 }
 
+bool is_value_hidden(const json::value& key) {
+  return member_of(key, "Hidden") == true;
+}
+
 std::string key_words(const json::value& before, const json::value& after) {
   if (after.is_null())
-    return "deleted, was " + short_value(value_of(before));
+    return "deleted, was " + short_value(before);
   if (before.is_null())
-    return short_value(value_of(after));
-  if (auto old = value_of(before), now = value_of(after); old != now)
-    return short_value(old) + arrow + short_value(now);
+    return short_value(after);
+  if (is_value_hidden(before) || is_value_hidden(after) ||
+      value_of(before) != value_of(after))
+    return short_value(before) + arrow + short_value(after);
   auto old = text_of(before, "Session");
   auto now = text_of(after, "Session");
   if (old != now)
@@ -128,7 +133,10 @@ std::string record_words(std::string_view kind, const json::value& before,
 
 } // namespace
 
-std::string short_value(std::string_view value) {
+std::string short_value(const json::value& key) {
+  if (is_value_hidden(key))
+    return "(hidden)";
+  auto value = value_of(key);
   auto text = printable(value);
   if (value.size() <= short_bytes_max && text == value)
     return '"' + text + '"';

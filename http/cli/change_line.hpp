@@ -19,6 +19,6 @@ std::string change_time(const boost::json::value& change);
 std::string change_author(const boost::json::value& change);
 
 /// The value of a key in quotes if it is short text, else its size.
-std::string short_value(std::string_view value);
+std::string short_value(const boost::json::value& key);
 
 } // namespace praetor::http::cli

@@ -313,6 +313,11 @@ const command command_table[] = {
      "prefixes. The exit code is 0 if the values are equal, 1 if they differ, "
      "and 2 on error.",
      connection::spaces, kv_diff},
+    {"kv erase-history", "Erase the earlier values of a key", "[options] KEY",
+     "Removes every value of a key but the current one from the change history "
+     "of all servers. This cannot be undone. Backups that were taken before "
+     "still have the values.",
+     connection::spaces, kv_erase_history},
     {"kv export", "Export keys as JSON", "[KEY_OR_PREFIX]",
      "Prints all keys with a prefix in the JSON format that kv import reads.",
      connection::spaces, kv_export},

@@ -31,6 +31,7 @@ int kv_export(call&);
 int kv_import(call&);
 int kv_history(call&);
 int kv_diff(call&);
+int kv_erase_history(call&);
 int kv_restore(call&);
 int acl_policy_restore(call&);
 int acl_role_restore(call&);

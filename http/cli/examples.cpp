@@ -125,6 +125,7 @@ constexpr std::string_view example_lines[] = {
     "kv export app/ > app.json",
     "kv import @app.json",
     "kv history app/limit",
+    "kv erase-history app/password",
     "kv diff app/limit@57 app/limit",
     "kv restore -at=57 app/limit",
     "kv restore -at=57 -recurse -dry-run app/",

@@ -273,6 +273,10 @@ std::string journal_fault(const model::change_answer& found) {
   if (!found.is_kept)
     return "the change history is not available: journal.enabled is false, or "
            "a server runs an older release";
+  if (!found.hidden_key.empty())
+    return "the value of " + model::quoted(found.hidden_key) +
+           " at that index is hidden: it was erased, or it was gone before "
+           "this token was created and the token lacks key:write";
   if (found.is_cut)
     return "the change history does not reach back to that index or time: the "
            "journal begins after index " +

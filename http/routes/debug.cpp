@@ -91,7 +91,7 @@ action ask_now(const call& c, kind what) {
 
 std::string index_page() {
   constexpr std::pair<std::string_view, std::string_view> offered[] = {
-      {"cmdline", "the command line of this process"},
+      {"cmdline", "the name of the program"},
       {"goroutine?debug=1",
        "the actors of this agent, with their busy time and queue length"},
       {"heap?debug=1", "memory in use"},
@@ -137,10 +137,8 @@ action debug_profile(const call& c) {
 }
 
 action debug_command_line(const call& c) {
-  auto words = c.node.command_line;
-  if (words.ends_with('\0'))
-    words.pop_back(); // zeros stand between words
-  auto answer = std::make_shared<rendered>(*error_reply(200, std::move(words)));
+  // Arguments such as -encrypt and -hcl have secrets.
+  auto answer = std::make_shared<rendered>(*error_reply(200, "praetor"));
   answer->headers = {{"X-Content-Type-Options", "nosniff"}};
   return tell(c, std::move(answer));
 }
@@ -172,8 +170,8 @@ constexpr auto debug_rows = std::to_array({
           {{"GET", "Read a profile, or list the available profiles",
             "bytes,text,html", "debug,seconds", "", "401,404,501"}}),
     route("/debug/pprof/cmdline", debug_command_line, preset::unscoped,
-          {{"GET", "Read the command line of the process", "text", "", "",
-            "401"}}),
+          {{"GET", "Read the name of the program, without its arguments",
+            "text", "", "", "401"}}),
     route("/debug/pprof/symbol", debug_symbols, preset::unscoped,
           {{"GET", "Look up function names for addresses in the query string",
             "text", "", "", "401"},

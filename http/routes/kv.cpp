@@ -189,6 +189,9 @@ action put(const call& c, const parsed_options& options) {
 }
 
 action remove(const call& c, const parsed_options& options) {
+  if (c.from.has_query("history") || c.from.has_query("at"))
+    return refuse(400, "?history and ?at apply only to reads. To erase earlier "
+                       "values, use DELETE /v1/kv-history/KEY");
   if (auto refused = conflict(c, {"recurse", "cas"}))
     return *refused;
   model::kv_operation operation;

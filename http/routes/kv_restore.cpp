@@ -1,6 +1,7 @@
 // /v1/kv-restore/: earlier versions of keys. It has a path of its own, because
 // servers that do not know it would take a parameter of /v1/kv/ for a write.
-// /v1/record-restore/: those of policies, roles and config entries.
+// /v1/kv-history/: erases them.
+// /v1/record-restore/: earlier versions of policies, roles and config entries.
 
 #include "http/routes/routes.hpp"
 
@@ -45,6 +46,21 @@ action kv_restore(const call& c) {
   return out;
 }
 
+action kv_history_erase(const call& c) {
+  auto options = parse_options(c.from, c.node);
+  if (auto* refused = std::get_if<rendered_ptr>(&options))
+    return reply(*refused);
+  auto& parsed = std::get<parsed_options>(options);
+  if (c.rest.empty())
+    return refuse(400, "Missing key name");
+  if (c.from.has_query("recurse"))
+    return refuse(400, "?recurse is not supported: erase one key at a time");
+  if (auto other = other_datacenter(parsed.datacenter, c.node))
+    return *other;
+  return write_action{model::history_erase{std::string(c.rest)},
+                      {.pretty = parsed.pretty}};
+}
+
 action record_restore(const call& c) {
   const auto slash = c.rest.find('/');
   const auto kind = c.rest.substr(0, slash);
@@ -74,6 +90,10 @@ constexpr auto kv_restore_rows = std::to_array({
         preset::strict.with(body_class::value, path_name::key),
         {{"PUT", "Restore a key or a prefix to an earlier index", "object",
           "at,recurse,cas,keep-locked,dry-run,literal,dc", "", "409,410,413"}}),
+    route("/v1/kv-history/{key}", kv_history_erase,
+          preset::strict.with(path_name::key),
+          {{"DELETE", "Erase the earlier values of a key", "boolean",
+            "literal,dc"}}),
     route("/v1/record-restore/{name}", record_restore,
           preset::strict.with(path_name::record),
           {{"PUT",

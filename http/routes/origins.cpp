@@ -2,6 +2,7 @@
 
 #include "http/replies.hpp"
 #include "http/routes/router.hpp"
+#include "protocol/base/ip_network.hpp"
 
 #include <algorithm>
 
@@ -91,6 +92,33 @@ rendered_ptr refuse_other_site(const request& from, const node_context& node) {
                (origin.empty() ? "" : " (" + std::string(origin) + ")") +
                ". To allow this origin, set Access-Control-Allow-Origin in "
                "http_config.response_headers");
+}
+
+rendered_ptr refuse_rebinding(const request& from, const node_context& node,
+                              std::string_view peer) {
+  const auto authority = header_value(from, "Host");
+  auto host = host_alone(authority);
+  const auto port = authority.substr(host.size());
+  if (host.ends_with('.'))
+    host.remove_suffix(1);
+  if (node.open_loopback_port == 0 || is_fixed(host) ||
+      host.find('.') == host.npos ||
+      (port.empty() ? ":80" : port) !=
+          ":" + std::to_string(node.open_loopback_port) ||
+      !is_loopback_address(peer))
+    return nullptr;
+  // Nobody can register a name below the last three.
+  const std::string_view domains[] = {node.domain, node.alt_domain, "localhost",
+                                      "localdomain", "internal"};
+  auto is_named = [&](auto& one) { return equals_ignoring_case(one, host); };
+  if (std::ranges::any_of(node.own_names, is_named) ||
+      std::ranges::any_of(node.allowed_hosts, is_named) ||
+      std::ranges::any_of(domains,
+                          [&](auto one) { return is_in_domain(host, one); }))
+    return nullptr;
+  return error_reply(403, "The host \"" + std::string(host) +
+                              "\" is not a name of this agent. To allow it, "
+                              "add it to http_config.allowed_hosts");
 }
 
 rendered_ptr refuse_host(const request& from, const node_context& node) {

@@ -19,4 +19,10 @@ rendered_ptr refuse_other_site(const request& from, const node_context& node);
 /// is not set.
 rendered_ptr refuse_host(const request& from, const node_context& node);
 
+/// Refuses a web page whose own name has been pointed at the loopback address:
+/// a request from there with a foreign `Host` and the agent's port. A reverse
+/// proxy sends no port, or its own.
+rendered_ptr refuse_rebinding(const request& from, const node_context& node,
+                              std::string_view peer);
+
 } // namespace praetor::http

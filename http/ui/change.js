@@ -10,6 +10,7 @@ const COMPARED_MAX = 16384; // of a value in base 64, whose lines are compared
 const BOOKKEEPING = ['CreateIndex', 'ModifyIndex', 'Hash', 'UpdatedAt'];
 
 export function short_value(entry) {
+  if (entry.Hidden) return 'a hidden value';
   const bytes = bytes_of_base64(entry.Value);
   const text = bytes.length <= SHORT_MAX ? text_of_bytes(bytes) : null;
   return text === null || text.includes('\n') ? size(bytes.length) : `“${text}”`;
@@ -28,6 +29,7 @@ function value_change(before, after) {
 
 function key_words(before, after) {
   if (!after) return before.ModifyIndex ? `deleted, was ${short_value(before)}` : 'deleted';
+  if (before?.Hidden) return `${short_value(before)} → ${short_value(after)}`;
   const lock = (before?.Session || '') === (after.Session || '') ? ''
     : after.Session ? `locked by session ${after.Session.slice(0, 8)}` : 'unlocked';
   const value = !before ? `set to ${short_value(after)}`

@@ -118,7 +118,9 @@ void set_config(proxy_settings& layer, const std::string& json) {
     const settings fields{&item};
     layer.extensions.push_back(
         {fields.text("Name"),
-         fields.flag("Required"),
+         fields.value("Required").is_null()
+             ? fields.text("Name") == "builtin/ext-authz"
+             : fields.flag("Required"),
          {boost::json::serialize(fields.value("Arguments"))},
          fields.text("ConsulVersion"),
          fields.text("EnvoyVersion")});

@@ -102,4 +102,9 @@ bool network_list::contains(std::string_view address) const {
   });
 }
 
+bool is_loopback_address(std::string_view address) {
+  return network_list(std::vector<std::string>{"127.0.0.0/8", "::1/128"})
+      .contains(address);
+}
+
 } // namespace praetor

@@ -40,6 +40,9 @@ std::optional<ip_network> parse_cidr_or_address(std::string_view text);
 /// Omits the prefix length if the network has a single address.
 std::string format_network(const ip_network& network);
 
+/// False if the text is not an IP address.
+bool is_loopback_address(std::string_view address);
+
 /// Matches peer addresses against networks. IPv4-mapped addresses and networks
 /// count as IPv4, because a dual-stack socket reports IPv4 peers in that form.
 class network_list {

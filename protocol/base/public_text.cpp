@@ -156,6 +156,27 @@ std::string hide_passwords(std::string_view text) {
   return shown.finish();
 }
 
+/// A user without a password is often an API key, and any parameter may be one.
+std::string hide_url_parts(std::string_view text) {
+  constexpr std::string_view start = "://";
+  rewriter shown(text);
+  for (auto at = text.find(start); at != text.npos; at = text.find(start, at)) {
+    const auto from = at + start.size();
+    at = find_mark(text, " \"\n", from);
+    auto url = text.substr(from, at - from);
+    // As in "HTTP GET URL: 200 OK".
+    if (url.ends_with(':'))
+      url.remove_suffix(1);
+    const auto query = url.find('?');
+    const auto sign = url.substr(0, url.find_first_of("/?")).rfind('@');
+    if (sign != url.npos)
+      shown.replace(from, from + sign, hidden);
+    if (query != url.npos && query + 1 < url.size())
+      shown.replace(from + query + 1, from + url.size(), hidden);
+  }
+  return shown.finish();
+}
+
 /// The query with which an OIDC provider redirects to the web UI.
 std::string hide_oidc_codes(std::string_view text) {
   constexpr std::string_view start = "/oidc/callback?";
@@ -231,6 +252,10 @@ std::string printable(std::string_view text) {
       out += text[i];
   }
   return out;
+}
+
+std::string public_output(std::string_view text) {
+  return hide_url_parts(without_secrets(text));
 }
 
 std::string without_secrets(std::string_view text) {

@@ -16,4 +16,8 @@ std::string printable(std::string_view text);
 /// paths of access control that name a secret, passwords in URLs, private keys.
 std::string without_secrets(std::string_view text);
 
+/// The output of a check, which everybody who discovers its service can read.
+/// In addition to `without_secrets`, URLs lose their whole query and user.
+std::string public_output(std::string_view text);
+
 } // namespace praetor

@@ -16,19 +16,29 @@ using model::string_map;
 
 constexpr span check_interval_default = std::chrono::seconds(10);
 
-// Applications have variables such as SERVICE_ACCOUNT_KEY for their own use.
-bool is_secret_variable(const std::string& key, std::string_view value) {
-  for (const char* word :
-       {"password", "passwd", "passphrase", "secret", "token", "credential"})
-    if (key.find(word) != std::string::npos)
-      return true;
-  // Tags and the paths of checks may quote a URL, but do not begin with one.
-  const auto scheme_end = value.find("://");
-  const bool is_url_with_user =
-      scheme_end < value.find_first_of("/,= ") &&
-      value.find('@', scheme_end) < value.find('/', scheme_end + 3);
-  return is_url_with_user || key.ends_with("key") || key.ends_with("pass") ||
-         key.ends_with("pwd");
+// Applications have variables such as SERVICE_DB_URL for their own use, so only
+// labels give metadata.
+bool is_documented_setting(std::string_view key) {
+  constexpr std::string_view settings[] = {"name",
+                                           "id",
+                                           "tags",
+                                           "ignore",
+                                           "check_http",
+                                           "check_https",
+                                           "check_ttl",
+                                           "check_tcp",
+                                           "check_grpc",
+                                           "check_script",
+                                           "check_cmd",
+                                           "check_interval",
+                                           "check_timeout",
+                                           "check_initial_status",
+                                           "check_deregister_after",
+                                           "check_http_method",
+                                           "check_https_method",
+                                           "check_grpc_use_tls",
+                                           "check_tls_skip_verify"};
+  return std::ranges::count(settings, key) > 0;
 }
 
 // The settings by port, with lowercase keys. The empty port has the defaults.
@@ -37,13 +47,14 @@ std::map<std::string, string_map> settings_by_port(const container& source) {
   for (const auto* pairs : {&source.variables, &source.labels})
     for (const auto& [name, value] : *pairs) {
       auto key = lower_case(name);
-      if (pairs == &source.variables && is_secret_variable(key, value))
-        continue;
+      std::string port;
       auto digits = key.find_first_not_of("0123456789");
-      if (digits != 0 && digits != std::string::npos && key[digits] == '_')
-        settings[key.substr(0, digits)][key.substr(digits + 1)] = value;
-      else
-        settings[""][key] = value;
+      if (digits != 0 && digits != std::string::npos && key[digits] == '_') {
+        port = key.substr(0, digits);
+        key.erase(0, digits + 1);
+      }
+      if (pairs == &source.labels || is_documented_setting(key))
+        settings[port][key] = value;
     }
   return settings;
 }

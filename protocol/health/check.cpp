@@ -1,6 +1,7 @@
 #include "protocol/health/check.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "protocol/base/public_text.hpp"
 #include "protocol/base/stagger.hpp"
 #include "protocol/health/expectations.hpp"
 #include "protocol/model/local_tags.hpp"
@@ -119,7 +120,7 @@ void check::restore(std::string status, std::string output) {
   PRAETOR_ASSERT(is_known(status));
   PRAETOR_ASSERT(!critical_since_);
   status_ = std::move(status);
-  output_ = std::move(output);
+  output_ = public_output(output);
   found_ = {status_, output_};
 }
 
@@ -158,7 +159,7 @@ std::optional<change> check::on_result(probe_result found, instant now) {
       return std::nullopt;
     found.status = warning;
   }
-  return report(std::move(found.status), std::move(found.output), now);
+  return report(std::move(found.status), public_output(found.output), now);
 }
 
 std::optional<change> check::on_early_result(probe_result found) {
@@ -171,7 +172,7 @@ std::optional<change> check::on_early_result(probe_result found) {
     return std::nullopt;
   if (found.status != critical)
     critical_since_.reset();
-  early_ = {std::move(found.status), std::move(found.output), is_failure};
+  early_ = {std::move(found.status), public_output(found.output), is_failure};
   return early_;
 }
 
@@ -179,7 +180,8 @@ std::optional<change> check::on_ttl_update(std::string status,
                                            std::string output, instant now) {
   PRAETOR_ASSERT(is_known(status));
   PRAETOR_ASSERT(settings_.ttl > span{});
-  ttl_output_ = truncate_update(std::move(output), settings_.output_max_size);
+  ttl_output_ =
+      truncate_update(public_output(output), settings_.output_max_size);
   ttl_end_ = now + settings_.ttl;
   return report(std::move(status), ttl_output_, now);
 }

@@ -97,6 +97,9 @@ struct settings {
   int output_max_size = output_max_size_default;
   span deregister_after{}; // zero: never
   damping flaps;
+  /// Set for what the operator defined in a file. Other checks could show the
+  /// host's cloud credentials to whoever registered them.
+  bool may_call_metadata = false;
   friend bool operator==(const settings&, const settings&) = default;
 };
 

@@ -77,6 +77,21 @@ change_filter filter_of(const read_query& query) {
   return out;
 }
 
+// No session has this ID, so the mark needs no field in any stored format.
+constexpr std::string_view hidden_value_mark = "hidden";
+
+std::shared_ptr<const kv_entry> without_value(const kv_entry& version) {
+  auto hidden = std::make_shared<kv_entry>(kv_entry{.key = version.key});
+  hidden->session = std::string(hidden_value_mark);
+  hidden->created = version.created;
+  hidden->modified = version.modified;
+  return hidden;
+}
+
+bool has_hidden_value(const kv_entry& version) {
+  return *version.session == hidden_value_mark;
+}
+
 bool is_output_only(const change& update) {
   if (update.kind != change_kind::check || !update.before || !update.after ||
       update.old<check>()->status != update.now<check>()->status)

@@ -58,6 +58,11 @@ struct change {
   }
 };
 
+/// Stands for a version of a key whose value was erased, or is hidden from the
+/// reader. It is stored like any other entry.
+std::shared_ptr<const kv_entry> without_value(const kv_entry& version);
+bool has_hidden_value(const kv_entry& version);
+
 /// The changes that somebody follows. Several selectors widen the choice, and
 /// none mean all.
 struct change_filter {
@@ -130,6 +135,8 @@ struct change_answer {
   /// The descriptions of the authors' tokens, by accessor ID.
   std::map<std::string, std::string> token_descriptions;
   bool hides_users = false; // of the authors
+  /// Refuses a read at an index, because this key's value there is hidden.
+  std::string hidden_key;
 };
 
 struct failure_onset {

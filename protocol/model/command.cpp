@@ -159,6 +159,11 @@ void fields(auto& a, is_a<floor_shrink> auto& x) {
   in_order(a, pool, counted, upto);
 }
 
+void fields(auto& a, is_a<history_erase> auto& x) {
+  auto& [key] = x;
+  a.text(key);
+}
+
 void fields(auto& a, is_a<generation_begin> auto& x) {
   auto& [cluster, generation, parent, now] = x;
   in_order(a, cluster, generation);
@@ -284,9 +289,8 @@ constexpr command_row tagged(std::uint8_t tag, command_traits declared) {
 // Sorted by tag. Tags are stored on disk: never change or reuse one.
 constexpr auto command_table = [] {
   using namespace traits;
+  using enum feature_id;
   constexpr bool extended = true;
-  constexpr command_gate later_records = needs<feature_id::later_records>;
-  constexpr command_gate current_api = needs<feature_id::current_api>;
   return std::array{
       tagged<kv_operation>(1, {ungated, fenced, "kvs.apply", "fsm.kvs"}),
       tagged<transaction>(2, {ungated, txn_fence, "txn.apply", "fsm.txn"}),
@@ -315,18 +319,18 @@ constexpr auto command_table = [] {
           14, {ungated, unfenced, rare_request, "fsm.coordinate.batch-update"}),
       tagged<acl_change>(20,
                          {acl_gate, change_fence, "acl.apply", change_timer}),
-      tagged<keys_restore>(30,
-                           {later_records, fenced, rare_request, "fsm.kvs"}),
-      tagged<journal_note>(31,
-                           {later_records, unfenced, rare_request, untimed}),
+      tagged<keys_restore>(
+          30, {needs<later_records>, fenced, rare_request, "fsm.kvs"}),
+      tagged<journal_note>(
+          31, {needs<later_records>, unfenced, rare_request, untimed}),
       tagged<mesh_command>(
           40, {mesh_gate, change_fence, rare_request, change_timer}),
-      tagged<peering_command>(43,
-                              {current_api, unfenced, rare_request, untimed}),
+      tagged<peering_command>(
+          43, {needs<current_api>, unfenced, rare_request, untimed}),
       tagged<migration_command>(
           45, {migration_gate, unfenced, rare_request, untimed}),
       tagged<enrollment_command>(
-          47, {needs<feature_id::enrollment>, unfenced, rare_request, untimed}),
+          47, {needs<enrollment>, unfenced, rare_request, untimed}),
       tagged<kv_operation, extended>(
           50, {ttl_gate, fenced, "kvs.apply", "fsm.kvs"}),
       tagged<session_create, extended>(
@@ -338,18 +342,20 @@ constexpr auto command_table = [] {
           54, {client_limit_gate, unfenced, rare_request, untimed}),
       tagged<reap_mesh_indexes>(
           55, {client_limit_gate, unfenced, rare_request, untimed}),
-      tagged<login_home_set>(56, {needs<feature_id::local_logins>, unfenced,
-                                  rare_request, untimed}),
-      tagged<floor_expire>(57, {needs<feature_id::discovery_rules>, unfenced,
-                                rare_request, untimed}),
-      tagged<floor_shrink>(58, {needs<feature_id::floor_decay>, unfenced,
-                                rare_request, untimed}),
-      tagged<backup_policy_set>(61, {needs<feature_id::backup_policy>, unfenced,
-                                     rare_request, untimed}),
+      tagged<login_home_set>(
+          56, {needs<local_logins>, unfenced, rare_request, untimed}),
+      tagged<floor_expire>(
+          57, {needs<discovery_rules>, unfenced, rare_request, untimed}),
+      tagged<floor_shrink>(
+          58, {needs<floor_decay>, unfenced, rare_request, untimed}),
+      tagged<backup_policy_set>(
+          61, {needs<backup_policy>, unfenced, rare_request, untimed}),
       tagged<acl_change, extended>(
           62, {acl_gate, change_fence, "acl.apply", change_timer}),
       // Only generation zero waits for the gate; see `note_generation`.
       tagged<generation_begin>(63, {ungated, unfenced, rare_request, untimed}),
+      tagged<history_erase>(
+          64, {needs<release_0_7>, unfenced, rare_request, untimed}),
   };
 }();
 

@@ -342,6 +342,12 @@ struct generation_begin {
   bool operator==(const generation_begin&) const = default;
 };
 
+/// Removes the earlier values of a key from the change history.
+struct history_erase {
+  std::string key;
+  bool operator==(const history_erase&) const = default;
+};
+
 using any_command = std::variant<
     kv_operation, transaction, catalog_register, catalog_deregister,
     session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
@@ -349,7 +355,7 @@ using any_command = std::variant<
     mesh_command, session_renew, end_overdue, keys_restore, journal_note,
     migration_command, peering_command, enrollment_command, client_limit_set,
     reap_mesh_indexes, login_home_set, floor_expire, floor_shrink,
-    backup_policy_set, generation_begin>;
+    backup_policy_set, generation_begin, history_erase>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);

@@ -283,7 +283,7 @@ struct command_limits {
                  autopilot_set, client_limit_set, query_remove, keys_restore,
                  acl_binding_rule_put, acl_remove, acl_begin, config_remove,
                  config_remove_if, intention_remove, roots_remove,
-                 virtual_ips_enable>
+                 virtual_ips_enable, history_erase>
   void operator()(const T&) {}
 };
 

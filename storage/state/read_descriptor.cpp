@@ -305,7 +305,6 @@ read_descriptor row_of(query_kind kind) {
     return {local, read_key_names, prefix_index, key_names_version,
             many::key_names};
   case query_kind::key_history:
-    return {history, read_history, key_index, by_index, many::key_versions};
   case query_kind::keys_at:
     return {history, read_history, key_index, newest<newest_index>,
             many::key_versions};

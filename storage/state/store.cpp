@@ -60,6 +60,12 @@ public:
     restore_keys(on_, at_, command, changes_, out_);
   }
 
+  void operator()(const model::history_erase& command) {
+    auto current = on_.shard_for(command.key).get(command.key);
+    out_.accepted = on_.journal.erase_values(command.key, current.get());
+    changes_.topics.push_back(model::topic::changes);
+  }
+
   void operator()(const model::journal_note& command) {
     if (!command.is_kept)
       on_.journal.end();

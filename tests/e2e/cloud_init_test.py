@@ -34,6 +34,8 @@ def boot_scripts(binary, home):
     page = (SOURCES / "docs/cloud-init.md").read_text()
     command = re.search(r"\$ praetor (.*?[^\\])\n", page, re.DOTALL)[1]
     run("env", "-C", home, binary, *command.replace("\\", "").split()).ok()
+    # The machines have no secret store.
+    page = re.sub(r"\$\(aws .*?\)", "SERVER_TOKEN", page, flags=re.DOTALL)
     for role in "server", "client":
         page = page.replace(
             f"{role.upper()}_TOKEN",

@@ -60,6 +60,7 @@ WORKING_FORMS = {
     "kv put": "-flags=1 | shop/a value",
     "kv import": "-prefix=copy | @keys.json",
     "kv restore": "-recurse -at={index} | shop/",
+    "kv erase-history": "-datacenter=dc1 | shop/a",
     "kv delete": "-recurse | shop/",
     "lock": "-timeout=5s | locks true",
     "maint": "-enable -service=web",

@@ -2,80 +2,9 @@
 """docker.register against a mock of the Engine API. docker_workflow_test.py
 uses a real engine."""
 
-import contextlib
-import http.server
-import json
-import queue
-import socketserver
-import threading
-
+from docker_mock import MockEngine
 from node import Node, check, equal, main, test, until
 from secure_site import Site
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        engine = self.server
-        body = None
-        match self.path.partition("?")[0].split("/")[1:]:
-            case ["version"]:
-                body = {"ApiVersion": "1.45", "MinAPIVersion": "1.44"}
-            case ["v1.45", "events"]:
-                self.stream_events()
-                return
-            case ["v1.45", "containers", "json"]:
-                body = [{"Id": name} for name in list(engine.containers)]
-            case ["v1.45", "containers", name, "json"]:
-                body = engine.containers.get(name)
-        status = 500 if engine.is_broken else 404 if body is None else 200
-        with contextlib.suppress(OSError):
-            self.send_response_only(status)
-            self.end_headers()
-            self.wfile.write(json.dumps(body).encode())
-
-    def stream_events(self):
-        events = self.server.events = queue.Queue()
-        for event in self.server.history if "since=" in self.path else []:
-            events.put(event)
-        with contextlib.suppress(OSError):
-            self.send_response_only(200)
-            self.end_headers()
-            while event := events.get():
-                self.wfile.write(json.dumps(event).encode() + b"\n")
-
-
-class MockEngine(socketserver.ThreadingUnixStreamServer):
-    daemon_threads = True
-    request_queue_size = 64
-
-    def __init__(self, path):
-        super().__init__(str(path), Handler)
-        self.containers = {}
-        self.events = queue.Queue()
-        self.history = []
-        self.is_broken = False
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def emit(self, action, name, **attributes):
-        # Longer than one read of the agent.
-        actor = {"ID": name, "Attributes": {"label": "x" * 9000, **attributes}}
-        event = {"Type": "container", "Action": action, "Actor": actor}
-        self.history.append(event)
-        self.events.put(event)
-
-    def run(self, name, port, *variables):
-        binding = {"HostIp": "", "HostPort": str(port)}
-        self.containers[name] = {
-            "Name": f"/{name}",
-            "State": {"Running": True, "Health": {"Status": "healthy"}},
-            "Config": {"Env": ["SERVICE_NAME=web", *variables]},
-            "NetworkSettings": {"Ports": {"80/tcp": [binding]}},
-        }
-        self.emit("start", name)
-
-    def set_health(self, name, status):
-        self.containers[name]["State"]["Health"]["Status"] = status
-        self.emit(f"health_status: {status}", name)
 
 
 def until_ports(host, *ports):
@@ -107,7 +36,7 @@ def _(binary, home):
     engine.run("b", 2)
     engine.run("c", 3)
     engine.run("script", 4, "SERVICE_CHECK_SCRIPT=echo hunter2")
-    engine.run("invalid", 5, *(f"SERVICE_M{n}=x" for n in range(65)))
+    engine.run("invalid", 5, labels={f"SERVICE_M{n}": "x" for n in range(65)})
     until_ports(host, 1, 2, 3)
     until_job_error(host, "use a HEALTHCHECK")
     until_job_error(host, "invalid: Invalid Service Meta")

@@ -90,20 +90,20 @@ def repeat(binary, home):
     contains(server.admin("cluster status").ok().out, "c1")
 
 
-@test("init prints working tokens on a terminal")
+@test("in the foreground, init prints no token even on a terminal")
 def terminal(binary, home):
     server = Host(binary, home / "s1", "init")
     screen, device = pty.openpty()
     server.process = subprocess.Popen(server.command(), stdout=device,
                                       env=clean_environment())
     text = ""
-    while "24 hours" not in text:
+    while "-expires-ttl=24h" not in text:
         check(select.select([screen], [], [], DEADLINE)[0], text)
         text += os.read(screen, 65536).decode()
-    login = re.search(r"this token:\s+(\S+)", text)[1]
-    server.get("/v1/acl/tokens", headers={"X-Consul-Token": login})
+    check("praetor cluster join" not in text, text)
+    until("a leader", server.is_ready)
     server.http("GET", "/ui/").ok()
-    for_server, _ = re.findall(r"praetor cluster join (\S+)", text)
+    for_server = server.token("server")
     second = Host(binary, home / "s2", "join")
     second.environment["PRAETOR_JOIN_TOKEN"] = for_server
     second.start()

@@ -295,6 +295,7 @@ rows(("PUT /v1/kv/$key", "key:write", "new"),
      ("PUT /v1/kv-restore/$key?at=$old_index", "key:write"),
      ("PUT /v1/kv-restore/$key?recurse&at=$old_index", "key:write"),
      witness="/v1/kv/$name")
+rows(("DELETE /v1/kv-history/$key", "key:write"))
 rows(("PUT /v1/txn", "key:write", [{"KV": {"Verb": "set", "Key": "$key"}}]),
      ("PUT /v1/txn", "key:write",
       [{"KV": {"Verb": "delete-tree", "Key": "$key"}}]),

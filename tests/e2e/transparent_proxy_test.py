@@ -4,6 +4,7 @@ redirection, on a client agent, under default-deny ACLs."""
 
 import contextlib
 import functools
+import socket
 import ssl
 import types
 
@@ -218,6 +219,31 @@ def exclusions(binary):
                pod.curl(f"{other.address}:81"), pod.curl(excluded.address),
                other.curl(f"{pod.address}:81")}, {"direct /"})
     contains(run(*command).err, "failed to run", "a second run")
+
+
+@test("redirect-traffic closes only the service's port for IPv6", extended=True)
+def ipv6(binary):
+    pod, other = Pod(30), Pod(31)
+    for number, where in enumerate((pod, other), 1):
+        with where.entered():
+            ip(f"address add fd00::{number}/64 dev eth0 nodad")
+
+    def connects(source, address, port):
+        with source.entered(), socket.socket(socket.AF_INET6) as client:
+            client.settimeout(10)
+            return client.connect_ex((address, port)) == 0
+
+    with contextlib.ExitStack() as stack:
+        with pod.entered():
+            for port in 22, 8080:
+                stack.enter_context(
+                    socket.create_server(("::", port), family=socket.AF_INET6))
+        until("IPv6 works", lambda: connects(other, "fd00::1", 8080))
+        run(binary, "connect", "redirect-traffic", f"-netns={pod.path}",
+            "-proxy-uid=0", "-proxy-inbound-port=20000",
+            "-service-port=8080").ok()
+        equal([connects(other, "fd00::1", 8080), connects(other, "fd00::1", 22),
+               connects(pod, "::1", 8080)], [False, True, True])
 
 
 if __name__ == "__main__":

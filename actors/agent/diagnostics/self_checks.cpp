@@ -197,10 +197,17 @@ agent_problems find_security_gaps(const agent_config& config,
     gaps.push_back({health::severity::note, "security",
                     gap + " on {hosts}, on a non-loopback address.", advice});
   };
-  if (!config.tls.rpc.verify_incoming || !config.tls.verify_outgoing)
-    note("RPC does not require TLS",
-         "Give the agents certificates, then set verify_outgoing and "
-         "verify_incoming. Follow the order in docs/by-hand.md.");
+  const char* use_tls =
+      "Give the agents certificates, then set verify_outgoing and "
+      "verify_incoming. Follow the order in docs/by-hand.md.";
+  if (config.acl.enabled && !config.tls.rpc.verify_incoming)
+    gaps.push_back({health::severity::error, "security",
+                    "ACLs are enabled, but RPC does not require TLS on "
+                    "{hosts}: any host can join as a server and receive all "
+                    "data.",
+                    use_tls});
+  else if (!config.tls.rpc.verify_incoming || !config.tls.verify_outgoing)
+    note("RPC does not require TLS", use_tls);
   else if (!config.tls.verify_server_hostname)
     note("Any agent's certificate is accepted as a server's",
          "Set verify_server_hostname on all agents.");

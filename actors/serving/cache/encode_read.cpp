@@ -96,6 +96,7 @@ model::read_answer evaluate_for(const http::read_action& asked,
     return storage::evaluate(state, unchanged);
   }
   if (asked.query.kind != model::query_kind::changes &&
+      asked.query.kind != model::query_kind::key_history &&
       asked.query.kind != model::query_kind::keys_at)
     return storage::evaluate(state, asked.query);
   storage::journal_reader reader;

@@ -164,7 +164,7 @@ response_cache::key_of(const http::read_action& read,
   auto& who = **from->who;
   key_buffer_.assign(1, '\0'); // no `cache_key` begins like this
   byte_writer(key_buffer_).varint(raised);
-  if (auto scope = model::read_scope(who, read.query)) {
+  if (auto scope = model::response_scope(who, read.query)) {
     key_buffer_ += !scope->empty() && reports_filtering(read) ? 'f' : 's';
     byte_writer(key_buffer_).bytes(*scope);
     return key_buffer_ += key_without_token(read);

@@ -19,6 +19,7 @@
 #include "actors/serving/secondary/acl_home.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "http/options.hpp"
+#include "http/routes/origins.hpp"
 #include "http/routes/router.hpp"
 
 namespace praetor::actors {
@@ -209,6 +210,10 @@ void route_request(http_session_ptr self, const std::string& token) {
                          [=] { route_request(self, token); });
   if (auto denial = admit_body(with, active, self->state.usage.client()))
     return send_response(self, denial);
+  if (with.node_context->open_loopback_port != 0)
+    if (auto denial = http::refuse_rebinding(
+            active, *with.node_context, self->state.stream->peer_address()))
+      return send_response(self, denial);
   execute_route(self, http::dispatch(active, *with.node_context, token), token);
 }
 

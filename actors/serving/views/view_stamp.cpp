@@ -86,7 +86,7 @@ std::optional<std::string> shareable_scope(const serving_parts& with,
           std::string(model::token_limit_prefix) +
           model::fold(with.access->accessor_of(secret, *newest))))
     return std::nullopt;
-  return model::read_scope(**rights, query);
+  return model::response_scope(**rights, query);
 }
 
 } // namespace praetor::actors

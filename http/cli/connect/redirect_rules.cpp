@@ -1,7 +1,9 @@
 #include "http/cli/connect/redirect_rules.hpp"
 
+#include "http/options.hpp"
 #include "protocol/base/ip_network.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace praetor::http::cli {
@@ -49,6 +51,7 @@ status check_redirect_options(const redirect_options& options) {
   for (auto [flag, port] :
        {std::pair("-proxy-inbound-port", options.inbound_port),
         std::pair("-proxy-outbound-port", options.outbound_port),
+        std::pair("-service-port", options.service_port),
         std::pair("-consul-dns-port", options.dns_port)})
     if (port > UINT16_MAX)
       return bad_input(std::string(flag) + ": must be at most 65535");
@@ -107,6 +110,23 @@ iptables_rules redirect_rules(const redirect_options& options) {
   rules.push_back({"-A", "OUTPUT", "-p", "tcp", "-j", outbound_chain});
   rules.push_back({"-A", "PREROUTING", "-p", "tcp", "-j", inbound_chain});
   return rules;
+}
+
+std::vector<std::string> ipv6_rule(const redirect_options& options) {
+  const auto port = options.service_port;
+  auto has_port = [&](std::string_view range) {
+    const auto colon = range.find(':');
+    return *parse_uint(range.substr(0, colon)) <= port &&
+           port <= *parse_uint(range.substr(colon + 1));
+  };
+  if (port == 0 ||
+      std::ranges::any_of(options.excluded_inbound_ports, has_port))
+    return {};
+  return {"-I",       "INPUT",   "!",
+          "-i",       "lo",      "-p",
+          "tcp",      "--dport", std::to_string(port),
+          "-j",       "REJECT",  "--reject-with",
+          "tcp-reset"};
 }
 
 } // namespace praetor::http::cli

@@ -15,6 +15,7 @@ struct redirect_options {
   std::string proxy_uid;
   std::uint64_t inbound_port = 0;
   std::uint64_t outbound_port = 0;
+  std::uint64_t service_port = 0;
   std::string dns_ip;
   std::uint64_t dns_port = 0;
   std::vector<std::string> excluded_inbound_ports; // PORT or FIRST:LAST
@@ -30,5 +31,9 @@ status check_redirect_options(const redirect_options& options);
 /// last, so no traffic is redirected if iptables rejects one of the options.
 std::vector<std::vector<std::string>>
 redirect_rules(const redirect_options& options);
+
+/// The arguments of the `ip6tables` call that keeps other hosts from reaching
+/// the service past its sidecar. Empty if its port is unknown or excluded.
+std::vector<std::string> ipv6_rule(const redirect_options& options);
 
 } // namespace praetor::http::cli

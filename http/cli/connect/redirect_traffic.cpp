@@ -9,6 +9,8 @@
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
+#include <unistd.h>
+
 namespace praetor::http::cli {
 namespace {
 
@@ -37,6 +39,9 @@ void redirect_flags::declare(flag_set& flags) {
       "Port of the proxy's public listener. Required without -proxy-id.");
   flags.number("proxy-outbound-port", options.outbound_port,
                "Port of the proxy's outbound listener. Defaults to 15001.");
+  flags.number("service-port", options.service_port,
+               "Port of the proxied service, which is closed for IPv6. "
+               "Defaults to the LocalServicePort of -proxy-id.");
   flags.text("consul-dns-ip", options.dns_ip,
              "Redirect DNS queries to this IPv4 address.");
   flags.number("consul-dns-port", options.dns_port,
@@ -127,6 +132,8 @@ status read_proxy_ports(const client::client& api, redirect_flags& flags) {
   if (options.inbound_port == 0)
     return bad_input("it has no port");
   options.outbound_port = xds::outbound_listener_port(settings);
+  if (options.service_port == 0)
+    options.service_port = std::max(proxy->instance.proxy->local_port, 0);
   for (const auto* key :
        {"envoy_prometheus_bind_addr", "envoy_stats_bind_addr"}) {
     if (config.text(key).empty())
@@ -145,12 +152,13 @@ status read_proxy_ports(const client::client& api, redirect_flags& flags) {
 }
 
 status run_iptables(const std::string& netns,
+                    const std::vector<std::string>& program,
                     const std::vector<std::string>& rule) {
   child_options command{.shell = false};
   auto& words = command.words;
   if (!netns.empty())
     words = {"nsenter", "--net=" + netns, "--"};
-  words.insert(words.end(), {"iptables", "-t", "nat"});
+  words.insert(words.end(), program.begin(), program.end());
   words.insert(words.end(), rule.begin(), rule.end());
   auto process = child::start(command);
   auto failure = process ? process->wait() : process.failure().text;
@@ -158,6 +166,17 @@ status run_iptables(const std::string& netns,
     return {};
   return fail(errc::io,
               "failed to run " + join_with(words, " ") + ": " + failure);
+}
+
+status close_ipv6(call& c, const redirect_flags& flags) {
+  if (::access("/proc/net/if_inet6", F_OK) != 0)
+    return {};
+  if (flags.options.service_port == 0)
+    c.to.err << "Warning: IPv6 clients can bypass the proxy, because the "
+                "service's port is unknown; pass -service-port\n";
+  auto rule = ipv6_rule(flags.options);
+  return rule.empty() ? status()
+                      : run_iptables(flags.netns, {"ip6tables"}, rule);
 }
 
 } // namespace
@@ -176,8 +195,11 @@ int connect_redirect_traffic(call& c) {
       return c.refuse(
           "Failed to read the proxy's configuration: " + flags.proxy_id, ok);
   for (const auto& rule : redirect_rules(flags.options))
-    if (auto ok = run_iptables(flags.netns, rule); !ok)
+    if (auto ok = run_iptables(flags.netns, {"iptables", "-t", "nat"}, rule);
+        !ok)
       return c.refuse("Error setting up traffic redirection rules", ok);
+  if (auto ok = close_ipv6(c, flags); !ok)
+    return c.refuse("Error closing the service's port for IPv6", ok);
   return c.say("Successfully applied traffic redirection rules");
 }
 

@@ -1,4 +1,4 @@
-// kv history, kv diff and kv restore: earlier versions of keys.
+// kv history, diff, restore and erase-history: earlier versions of keys.
 
 #include "http/cli/change_line.hpp"
 #include "http/cli/commands.hpp"
@@ -238,13 +238,27 @@ int kv_history(call& c) {
   std::vector<row> rows = {{"Index", "Time", "Value", "By"}};
   for (const auto& one : versions) {
     const auto& after = member_of(one, "After");
-    auto value = decode_base64(text_of(after, "Value"));
-    rows.push_back(
-        {std::to_string(number_of(one, "Index")), change_time(one),
-         after.is_null() ? "(deleted)" : short_value(value ? *value : ""),
-         change_author(one)});
+    rows.push_back({std::to_string(number_of(one, "Index")), change_time(one),
+                    after.is_null() ? "(deleted)" : short_value(after),
+                    change_author(one)});
   }
   return c.say(columns(rows));
+}
+
+int kv_erase_history(call& c) {
+  auto api = c.begin([&]() -> std::string {
+    return c.arguments().empty() ? "Error! Missing KEY argument" : c.excess(1);
+  });
+  if (!api)
+    return api.exit_code();
+  auto key = plain_key(c.arguments()[0]);
+  auto done = client::json_or_explanation(
+      api->call(for_any_key(api->write("DELETE", "/v1/kv-history/" + key))));
+  if (!done)
+    return c.refuse("Error erasing the history of " + printable(key), done);
+  if (*done != true)
+    return c.refuse("Error! No history exists for key: " + printable(key));
+  return c.say("Success! Erased the earlier values of: " + printable(key));
 }
 
 int kv_diff(call& c) {

@@ -95,6 +95,9 @@ accept_login(const acl::login& asked, const model::acl_auth_method& by,
   model::acl_token_put change;
   change.how = model::acl_token_put::kind::login;
   change.ttl = by.max_token_ttl;
+  // A token stays valid when the provider disables its user.
+  if (change.ttl == span{} && by.type == model::oidc_method_type)
+    change.ttl = std::chrono::hours(12);
   change.now = asked.now;
   for (auto& name : bound->roles)
     change.roles.push_back({{}, name});

@@ -4,6 +4,7 @@
 #include "http/json/field_writer.hpp"
 #include "http/json/read.hpp"
 #include "http/uri.hpp"
+#include "protocol/model/change.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/later_json.hpp"
@@ -208,7 +209,9 @@ void write(json_writer& json, const model::kv_entry& entry,
     json.null();
   else
     json.base64(entry.value);
-  if (entry.session)
+  if (entry.session && has_hidden_value(entry))
+    json.field("Hidden", true);
+  else if (entry.session)
     json.field("Session", *entry.session);
   indexes(json, entry.created, entry.modified);
   if (limit) {

@@ -143,7 +143,7 @@ struct acl_auth_method {
   std::string type;
   std::string display_name;
   std::string description;
-  span max_token_ttl{}; // 0: tokens do not expire
+  span max_token_ttl{}; // 0: 12 hours for `oidc`, else no limit
   std::string token_locality;
   std::string config_json;
   modify_index created = 0;

@@ -31,7 +31,8 @@ constexpr policy_template builtin_templates[] = {
      "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nservice \"{{.Name}}\" {\n\tpolicy = \"write\"\n}"},
     // Leader elections use "service/". Spring reads "config/", and appends a
-    // profile to a name with a comma.
+    // profile to a name with a comma. For "application/", see
+    // session_owner.hpp.
     {application_template, "00000000-0000-0000-0000-000000000101",
      "Lets an application register itself, discover services, read its "
      "settings, and use its own keys and locks.",
@@ -40,6 +41,8 @@ constexpr policy_template builtin_templates[] = {
      "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
      "\nsession_prefix \"\" {\n\tpolicy = \"write\"\n}"
+     "\nsession_prefix \"application/\" {\n\tpolicy = \"read\"\n}"
+     "\nsession \"application/{{.Name}}\" {\n\tpolicy = \"write\"\n}"
      "\nkey_prefix \"{{.Name}}/\" {\n\tpolicy = \"write\"\n}"
      "\nkey_prefix \"service/{{.Name}}/\" {\n\tpolicy = \"write\"\n}"
      "\nkey_prefix \"config/{{.Name}}/\" {\n\tpolicy = \"read\"\n}"

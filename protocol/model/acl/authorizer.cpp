@@ -136,7 +136,7 @@ struct authorizer::compiled {
   // Each takes a pass over all rules, and lists ask once for each record.
   std::array<bool, named_resources> reads_any{};
   std::array<bool, named_resources> reads_all{};
-  bool writes_all_intentions = false;
+  std::array<bool, named_resources> writes_all{};
   bool writes_any_service = false;
   bool writes_anything = false;
 
@@ -150,11 +150,10 @@ void authorizer::compiled::summarize() {
     auto what = static_cast<resource>(i);
     reads_any[i] = grants_some(named, what, "", access::read, by_default);
     reads_all[i] = grants_every(named, what, "", access::read, by_default);
+    writes_all[i] = grants_every(named, what, "", access::write, by_default);
     writes_anything =
         writes_anything || grants_some(named, what, "", access::write, false);
   }
-  writes_all_intentions =
-      grants_every(named, resource::intention, "", access::write, by_default);
   writes_any_service =
       grants_some(named, resource::service, "", access::write, by_default);
 }
@@ -218,7 +217,7 @@ bool authorizer::allows(resource what, std::string_view name,
   PRAETOR_ASSERT(place < resources);
   if (what == resource::intention && name == "*")
     return wanted == access::read ? rules.reads_any[place]
-                                  : rules.writes_all_intentions;
+                                  : rules.writes_all[place];
   bool is_named = place < named_resources;
   if (is_named && wanted == access::read && rules.reads_all[place])
     return true;
@@ -264,6 +263,10 @@ bool authorizer::allows_reading_any(resource what) const {
 
 bool authorizer::allows_reading_all(resource what) const {
   return compiled_->reads_all.at(static_cast<std::size_t>(what));
+}
+
+bool authorizer::allows_writing_all(resource what) const {
+  return compiled_->writes_all.at(static_cast<std::size_t>(what));
 }
 
 bool authorizer::allows_listing_of(std::string_view key) const {

@@ -114,6 +114,7 @@ public:
   /// Whether at least one name, or every name, of the resource may be read.
   bool allows_reading_any(resource what) const;
   bool allows_reading_all(resource what) const;
+  bool allows_writing_all(resource what) const;
   /// Whether some prefix of the key may be listed, which reveals its name.
   bool allows_listing_of(std::string_view key) const;
   bool allows_any_service_write() const;

@@ -1,6 +1,7 @@
 #include "protocol/model/acl/permitted.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/model/acl/check_secrets.hpp"
 #include "protocol/model/change_types.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "protocol/model/peering/peering.hpp"
@@ -63,6 +64,12 @@ bool may_see_version(const authorizer& who, const Record& record,
     return may_see(who, record);
 }
 
+shared_check shown_to(const authorizer& who, const shared_check& one) {
+  return one && one->definition && !may_write_check(who, *one)
+             ? without_credentials(one)
+             : one;
+}
+
 template <class List>
 void erase_hidden(const authorizer& who, List& records) {
   std::erase_if(records, [&](auto& one) { return !may_see(who, *one); });
@@ -91,13 +98,17 @@ struct by_rights {
       return !sees_service(who, one.first, query.peer);
     });
   }
-  void operator()(entry_list& list) const { permitted(who, list); }
+  void operator()(entry_list& list) const { permitted(who, list, query); }
   void operator()(node_services& found) const {
     if (found.node && !may_see(who, *found.node))
       found = {};
     erase_hidden(who, found.services);
   }
-  void operator()(check_list& list) const { erase_hidden(who, list); }
+  void operator()(check_list& list) const {
+    erase_hidden(who, list);
+    for (auto& one : list)
+      one = shown_to(who, one);
+  }
   void operator()(session_list& list) const { erase_hidden(who, list); }
   void operator()(prepared_list& list) const {
     if (who.allows(resource::acl, access::write))
@@ -161,6 +172,9 @@ bool hide_unreadable(const authorizer& who, change& one,
     if (one.after && !may_see_version(who, *one.now<record>(), rules))
       one.after = nullptr;
   });
+  if (one.kind == change_kind::check)
+    for (auto* version : {&one.before, &one.after})
+      *version = shown_to(who, std::static_pointer_cast<const check>(*version));
   return one.before || one.after;
 }
 
@@ -169,8 +183,11 @@ bool may_see(const authorizer& who, const service_entry& entry) {
          sees_service(who, entry.service->name, peer_of(*entry.service));
 }
 
-void permitted(const authorizer& who, std::vector<service_entry>& entries) {
+void permitted(const authorizer& who, std::vector<service_entry>& entries,
+               const read_query& query) {
   std::erase_if(entries, [&](auto& one) { return !may_see(who, one); });
+  for (auto& one : entries)
+    hide_credentials(who, query, one);
 }
 
 bool has_guard(const prepared_query& query) {
@@ -194,6 +211,9 @@ status may_explain(const authorizer& who, const prepared_query& query) {
 
 status may_ask(const authorizer& who, const read_query& query,
                const read_rules& rules) {
+  if (merges_central_config(query))
+    if (auto ok = may_read_entry(who, "proxy-defaults/global"); !ok)
+      return ok;
   return descriptor_of(query.kind).authorize({who, query, rules});
 }
 
@@ -247,6 +267,9 @@ void permitted(const authorizer& who,
   auto is_visible = [&](auto& record) { return may_see_result(who, record); };
   std::erase_if(results,
                 [&](auto& one) { return !std::visit(is_visible, one); });
+  for (auto& one : results)
+    if (auto* found = std::get_if<check>(&one); found && found->definition)
+      *found = *shown_to(who, std::make_shared<const check>(*found));
 }
 
 } // namespace praetor::model

@@ -28,7 +28,8 @@ status may_ask(const authorizer& who, const read_query& query,
 result<read_answer> permitted(const authorizer& who, read_answer answer,
                               const read_query& query);
 
-void permitted(const authorizer& who, std::vector<service_entry>& entries);
+void permitted(const authorizer& who, std::vector<service_entry>& entries,
+               const read_query& query);
 bool may_see(const authorizer& who, const service_entry& entry);
 bool may_see(const authorizer& who, const check& one);
 /// Rules name only local nodes and services. As in Consul, imported ones need

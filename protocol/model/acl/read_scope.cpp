@@ -1,6 +1,7 @@
 #include "protocol/model/acl/read_scope.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/model/acl/check_secrets.hpp"
 #include "protocol/model/query_descriptor.hpp"
 
 #include <algorithm>
@@ -72,6 +73,14 @@ std::optional<std::string> read_scope(const authorizer& who,
     break;
   }
   return std::nullopt;
+}
+
+std::optional<std::string> response_scope(const authorizer& who,
+                                          const read_query& query) {
+  auto scope = read_scope(who, query);
+  if (auto writes = scope ? credential_scope(who, query) : ""; !writes.empty())
+    scope->insert(0, 'w' + writes + ':');
+  return scope;
 }
 
 } // namespace praetor::model

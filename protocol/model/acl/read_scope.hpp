@@ -11,10 +11,15 @@
 namespace praetor::model {
 
 /// Describes the records of the query's result that the token may see. Tokens
-/// that pass `may_ask` and have equal scopes get the same result in any state.
+/// that pass `may_ask` and have equal scopes get the same records in any state.
 /// The scope is empty if no record can be hidden. There is none if the result
 /// may depend on more than the rules, for example by naming the token.
 std::optional<std::string> read_scope(const authorizer& who,
                                       const read_query& query);
+
+/// The same, but equal scopes also mean the same credentials of checks, so that
+/// the tokens may share a response.
+std::optional<std::string> response_scope(const authorizer& who,
+                                          const read_query& query);
 
 } // namespace praetor::model

@@ -1,5 +1,6 @@
 #include "protocol/model/mesh/mesh_rights.hpp"
 
+#include "protocol/model/acl/acl.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 #include <algorithm>
@@ -25,7 +26,11 @@ status may_read(const authorizer& who, entry_kind kind,
     return who.allows_any_service_write()
                ? status()
                : require(who, resource::mesh, access::read);
-  case entry_kind::proxy_defaults:
+  case entry_kind::proxy_defaults: // may have the key of a tracing service
+    return who.accessor() != anonymous_token_id ||
+                   who.allows_any_service_write()
+               ? status()
+               : require(who, resource::mesh, access::read);
   case entry_kind::mesh:
     return {};
   default:
@@ -74,7 +79,7 @@ struct by_mesh_rights {
       return !may_read_name(who, resource::service, one.service);
     });
     for (auto& one : list)
-      permitted(who, one.instances);
+      permitted(who, one.instances, query);
   }
   void operator()(intention_list& list) const {
     // An entry belongs to its destination: a source must not see a part of it.
@@ -94,7 +99,7 @@ struct by_mesh_rights {
   void operator()(federation_state_list& states) const {
     if (!query.for_operators)
       for (auto& state : states)
-        permitted(who, state.gateways);
+        permitted(who, state.gateways, query);
   }
   // A gateway without this permission still serves the other datacenters.
   void operator()(mesh_peers& found) const {

@@ -2,6 +2,7 @@
 
 #include "protocol/base/errors.hpp"
 #include "protocol/model/acl/permitted.hpp"
+#include "protocol/model/acl/session_owner.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "storage/state/acl/token_rules.hpp"
@@ -58,6 +59,10 @@ public:
                      : writes(resource::key, x.name);
   }
 
+  status operator()(const model::history_erase& x) const {
+    return writes(resource::key, x.key);
+  }
+
   // `refused` checks the operations one by one.
   status operator()(const model::transaction&) const { return {}; }
 
@@ -108,9 +113,11 @@ public:
   }
   status operator()(const model::session_destroy& x) const {
     auto old = on_.catalog.session(x.id);
-    return old ? writes_stored(resource::session, old->node,
-                               "the node of this session")
-               : status();
+    if (!old)
+      return {};
+    return require_all({writes_stored(resource::session, old->node,
+                                      "the node of this session"),
+                        check_session_owner(who_, old->id)});
   }
 
   status operator()(const model::query_put& x) const {

@@ -211,6 +211,41 @@ void change_log::drop_through(modify_index index) {
   free_dropped();
 }
 
+void change_log::rewrite(const model::change_filter& filter,
+                         const std::function<bool(model::change&)>& edit) {
+  change_log next;
+  next.block_weight_ = block_weight_;
+  next.compressed_weight_ = compressed_weight_;
+  next.unreadable_through_ = unreadable_through_;
+  auto edited = [&](model::change& change) {
+    return matches(filter, change) && edit(change);
+  };
+  auto copy = [&](const append_log<sized_change>& items) {
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      auto change = items.at(i).change;
+      edited(change);
+      next.append(std::move(change));
+    }
+  };
+  copy(head_);
+  for (std::size_t i = 0; i < blocks_.size(); ++i) {
+    std::vector<sized_change> items;
+    if (block(i).header().summary.may_match(filter))
+      items = decompress(block(i));
+    bool is_edited = false;
+    for (auto& item : items)
+      is_edited |= edited(item.change);
+    if (!is_edited) {
+      next.append(blocks_.at(i).block);
+      continue;
+    }
+    for (auto& item : items)
+      next.append(std::move(item.change));
+  }
+  copy(tail_);
+  *this = std::move(next);
+}
+
 void change_log::free_dropped() {
   head_.free_dropped();
   // The tail loses changes to `drop` only while there is nothing before it.

@@ -45,6 +45,10 @@ public:
   void drop(std::size_t count);
   /// Drops all changes up to an index.
   void drop_through(modify_index index);
+  /// Lets `edit` modify the matching changes; it returns whether it did. Only
+  /// the blocks of those changes are compressed again.
+  void rewrite(const model::change_filter& filter,
+               const std::function<bool(model::change&)>& edit);
   /// Releases the dropped changes that still share a chunk with others.
   void free_dropped();
 

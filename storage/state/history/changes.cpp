@@ -1,6 +1,7 @@
 #include "storage/state/history/changes.hpp"
 
 #include "storage/state/clients/limits.hpp"
+#include "storage/state/history/hidden_versions.hpp"
 #include "storage/state/history/read_intact.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
@@ -185,6 +186,8 @@ model::read_answer changes(const state& from, const model::read_query& query,
     add_last_changes(journal, by, since, reader, out);
   else
     add_next_changes(journal, by, since, reader, out);
+  if (reader.who)
+    hide_earlier_values(from, *reader.who, out.changes);
   if (!reader.who ||
       reader.who->allows(model::resource::acl, model::access::read))
     add_token_descriptions(from, out);
@@ -193,7 +196,8 @@ model::read_answer changes(const state& from, const model::read_query& query,
   return answer_of(reached, std::move(out));
 }
 
-model::read_answer history(const state& from, const std::string& key) {
+model::read_answer history(const state& from, const std::string& key,
+                           const journal_reader& reader) {
   auto& journal = from.journal;
   change_answer out;
   out.is_kept = journal.is_kept();
@@ -214,6 +218,8 @@ model::read_answer history(const state& from, const std::string& key) {
       older[i].before = older[i - 1].after;
   std::for_each(older.rbegin(), older.rend(), add);
   std::ranges::reverse(out.changes);
+  if (reader.who)
+    hide_earlier_values(from, *reader.who, out.changes);
   add_token_descriptions(from, out);
   return answer_of(index_of(from, {.kind = query_kind::kv_get, .name = key}),
                    std::move(out));
@@ -242,27 +248,61 @@ key_at(const state& from, const std::string& key, modify_index at) {
   return found;
 }
 
+std::optional<model::kv_list> selected_at(const state& from,
+                                          const model::read_query& query,
+                                          modify_index at,
+                                          const model::authorizer* who) {
+  if (query.recurse)
+    return keys_at(from, query.name, at, who);
+  auto one = key_at(from, query.name, at);
+  if (!one)
+    return std::nullopt;
+  return *one ? model::kv_list{*one} : model::kv_list();
+}
+
+// The first of the keys at an index whose value the reader cannot have.
+const model::kv_entry* find_hidden(const state& from,
+                                   const model::read_query& query,
+                                   const model::kv_list& then,
+                                   const model::authorizer* who) {
+  using model::access;
+  auto allows = [&](const model::kv_entry& one, access wanted) {
+    return !who || who->allows(model::resource::key, one.key, wanted);
+  };
+  const auto first = who ? first_visible_index(from, *who) : 0;
+  std::optional<model::kv_list> visible;
+  auto was_gone = [&](const model::kv_entry& one) {
+    if (!visible)
+      visible = selected_at(from, query, first, who).value_or(model::kv_list());
+    auto found =
+        std::ranges::lower_bound(*visible, one.key, {}, &model::kv_entry::key);
+    return found == visible->end() || **found != one;
+  };
+  for (const auto& one : then)
+    if (allows(*one, access::read) &&
+        (has_hidden_value(*one) ||
+         (query.at < first && !allows(*one, access::write) && was_gone(*one))))
+      return one.get();
+  return nullptr;
+}
+
 model::read_answer read_journal(const state& from,
                                 const model::read_query& query,
                                 const journal_reader& reader) {
   if (query.kind == query_kind::changes)
     return changes(from, query, reader);
   if (query.kind == query_kind::key_history)
-    return history(from, query.name);
+    return history(from, query.name, reader);
   PRAETOR_ASSERT(query.kind == query_kind::keys_at);
-  std::optional<model::kv_list> found;
-  if (query.recurse) {
-    found = keys_at(from, query.name, query.at, reader.who);
-  } else if (auto one = key_at(from, query.name, query.at)) {
-    found.emplace();
-    if (*one)
-      found->push_back(*one);
-  }
-  if (!found) {
+  auto found = selected_at(from, query, query.at, reader.who);
+  auto* hidden = found ? find_hidden(from, query, *found, reader.who) : nullptr;
+  if (!found || hidden) {
     change_answer cut;
     cut.is_cut = true;
     cut.is_kept = from.journal.is_kept();
     cut.begins_after = from.journal.begins_after();
+    if (hidden)
+      cut.hidden_key = hidden->key;
     return answer_of(newest_index(from), std::move(cut));
   }
   return {std::max<modify_index>(newest_index(from), 1), *std::move(found)};

@@ -129,6 +129,36 @@ void journal::append(model::change one) {
   drop_unreadable();
 }
 
+bool journal::erase_values(const std::string& key,
+                           const model::kv_entry* current) {
+  auto erase = [&](record_ptr& version, const model::kv_entry* kept) {
+    const auto* entry = static_cast<const model::kv_entry*>(version.get());
+    if (!entry || has_hidden_value(*entry) || (kept && *entry == *kept))
+      return false;
+    version = without_value(*entry);
+    return true;
+  };
+  bool is_known = false;
+  auto edit = [&](model::change& one) {
+    if (one.kind != model::change_kind::key)
+      return false;
+    is_known = true;
+    bool is_edited = erase(one.before, nullptr);
+    return erase(one.after, current) || is_edited;
+  };
+  recent_.rewrite({.key = key}, edit);
+  auto versions = older_.find(key);
+  std::vector<const model::change*> edited;
+  for (auto& version : versions) {
+    edit(version);
+    edited.push_back(&version);
+  }
+  if (!edited.empty())
+    older_.add(edited, edited.size());
+  drop_unreadable();
+  return is_known;
+}
+
 // Output-only updates come last among the changes of their index.
 void journal::each_after(modify_index index, const model::change_filter& filter,
                          const change_visitor& visit) const {

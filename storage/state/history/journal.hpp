@@ -59,6 +59,10 @@ public:
   /// Changes come in the order of their indexes.
   void append(model::change one);
 
+  /// Removes the values of a key's versions, except for `current`, which may be
+  /// null. False if the journal has no version of the key.
+  bool erase_values(const std::string& key, const model::kv_entry* current);
+
   /// Whether a read has met a damaged block; see `read_intact`.
   bool has_unreadable() const {
     return recent_.unreadable_through() > lost_through_;

@@ -16,6 +16,7 @@ namespace {
 bool changes_keys_only(const model::command& command) {
   return std::holds_alternative<model::kv_operation>(command) ||
          std::holds_alternative<model::keys_restore>(command) ||
+         std::holds_alternative<model::history_erase>(command) ||
          std::holds_alternative<model::reap_tombstones>(command) ||
          std::holds_alternative<model::coordinate_update>(command) ||
          std::holds_alternative<model::migration_command>(command) ||

@@ -66,7 +66,7 @@ model::kv_entry version_of(const step& one) {
 
 } // namespace
 
-std::optional<model::kv_list>
+result<model::kv_list>
 keys_then(const state& now, const model::keys_restore& what, modify_index at) {
   PRAETOR_ASSERT(at <= newest_index(now));
   model::read_query query{.kind = model::query_kind::keys_at,
@@ -74,8 +74,17 @@ keys_then(const state& now, const model::keys_restore& what, modify_index at) {
                           .recurse = what.is_tree,
                           .at = at};
   auto found = evaluate(now, query);
-  auto* keys = std::get_if<model::kv_list>(&found.records);
-  return keys ? std::optional(std::move(*keys)) : std::nullopt;
+  if (auto* keys = std::get_if<model::kv_list>(&found.records))
+    return std::move(*keys);
+  const auto& gap = *std::get<model::change_answer_ptr>(found.records);
+  // The caller may lack the right to know the names below a prefix.
+  if (!gap.hidden_key.empty())
+    return fail(errc::not_found,
+                "a value at index " + std::to_string(at) + " was erased");
+  return fail(errc::not_found,
+              "the change history does not reach back to index " +
+                  std::to_string(at) + ": the journal begins after index " +
+                  std::to_string(gap.begins_after));
 }
 
 modify_index newest_change(const state& now, const model::keys_restore& what) {

@@ -8,8 +8,8 @@
 namespace praetor::storage {
 
 /// The keys that the restore is about, as they were after the change at an
-/// index. Nothing if the journal does not reach back so far.
-std::optional<model::kv_list>
+/// index. An error if the journal no longer has one of them.
+result<model::kv_list>
 keys_then(const state& now, const model::keys_restore& what, modify_index at);
 
 /// The index of the newest change of any of these keys, deleted ones included.

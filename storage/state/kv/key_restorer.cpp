@@ -58,11 +58,7 @@ status key_restorer::look_back(const state& now) {
                      std::to_string(newest));
   auto then = keys_then(now, asked_.what, asked_.at);
   if (!then)
-    return fail(errc::not_found,
-                "the change history does not reach back to index " +
-                    std::to_string(asked_.at) +
-                    ": the journal begins after index " +
-                    std::to_string(journal.begins_after()));
+    return then.failure();
   then_ = *std::move(then);
   return {};
 }

@@ -1,5 +1,6 @@
 #include "storage/state/views/list_store.hpp"
 
+#include "protocol/model/acl/check_secrets.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/acl/read_scope.hpp"
 #include "protocol/model/discovery/floor.hpp"
@@ -55,15 +56,30 @@ struct presentation {
                ? static_cast<char>(priority(record)) + record.key
                : record.key;
   }
+  model::listed_record_ptr
+  show_check(const model::listed_record_ptr& record) const {
+    const auto* check = std::get_if<model::shared_check>(&record->value);
+    if (check == nullptr || request.reader == nullptr)
+      return record;
+    auto shown = without_credentials(*check);
+    return shown == *check || may_write_check(*request.reader, **check)
+               ? record
+               : make_listed_record(record->key, std::move(shown));
+  }
   model::listed_record_ptr show(const model::listed_record_ptr& record) const {
     const auto& query = request.query;
     const auto* entry = std::get_if<model::service_entry>(&record->value);
     if (entry == nullptr)
-      return record;
+      return show_check(record);
     const bool hides_failures = entry->is_held && query.passing_only;
-    if (!hides_failures && !query.by_locality)
+    const bool is_reshaped = hides_failures || query.by_locality;
+    if (!is_reshaped && request.reader == nullptr)
       return record;
     auto shown = hides_failures ? with_effective_checks(*entry) : *entry;
+    const bool is_redacted = request.reader != nullptr &&
+                             hide_credentials(*request.reader, query, shown);
+    if (!is_reshaped && !is_redacted)
+      return record;
     if (query.by_locality)
       shown.priority = priority(*record);
     return make_listed_record(key_of(*record), std::move(shown));
@@ -121,7 +137,8 @@ void advance(std::shared_ptr<const stored_list>& list, stored_list next,
 list_result list_store::read(const state& from, const list_request& request,
                              instant now) {
   expire(now);
-  auto scope = request.reader ? read_scope(*request.reader, request.query) : "";
+  auto scope =
+      request.reader ? response_scope(*request.reader, request.query) : "";
   if (!scope)
     return {list_outcome::unlistable};
   auto source = read_source(from, request, now);

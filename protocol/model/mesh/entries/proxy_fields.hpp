@@ -18,6 +18,9 @@ template <class V, is_a<envoy_extension> T>
 void describe(V& v, T& x) {
   auto& [name, required, arguments, consul_version, envoy_version] = x;
   v.field("Name", name, blank::shown);
+  // Only input can omit a field. An authorization must not fail open then.
+  if constexpr (requires { v.unsupported("", ""); })
+    required = name == "builtin/ext-authz";
   v.field("Required", required, blank::shown);
   v.field("Arguments", arguments, blank::shown);
   v.field("ConsulVersion", consul_version, blank::shown);

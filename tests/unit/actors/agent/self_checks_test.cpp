@@ -11,8 +11,10 @@ TEST_CASE("missing security is noted unless the server is on loopback") {
   CHECK(find_security_gaps(config, false).empty());
   config.addresses.advertise = "192.0.2.1";
   CHECK(find_security_gaps(config, false).size() == 3);
-  config.tls.rpc.verify_incoming = config.tls.verify_outgoing = true;
+  CHECK(find_security_gaps(config, true)[0].level == health::severity::note);
   config.acl.enabled = true;
+  CHECK(find_security_gaps(config, true)[0].level == health::severity::error);
+  config.tls.rpc.verify_incoming = config.tls.verify_outgoing = true;
   CHECK(find_security_gaps(config, true).size() == 2);
   config.tls.verify_server_hostname = true;
   config.acl.default_policy = "deny";

@@ -1,3 +1,4 @@
+#include "actors/net/dns_exchange.hpp"
 #include "actors/probes/check_protocol.hpp"
 
 #include <doctest/doctest.h>
@@ -56,11 +57,31 @@ TEST_CASE("rules let probes call the networks that they name") {
   here.sin_family = AF_INET;
   here.sin_addr.s_addr = htonl(0x7F010203);
   auto& target = reinterpret_cast<const sockaddr&>(here);
-  CHECK(rules.may_call(target));
+  CHECK(rules.refusal(target) == nullptr);
   rules.allowed = network_list({"127.1.0.0/16"});
-  CHECK(rules.may_call(target));
+  CHECK(rules.refusal(target) == nullptr);
   rules.allowed = network_list({"127.2.0.0/16"});
-  CHECK_FALSE(rules.may_call(target));
+  CHECK(rules.refusal(target) == forbidden_target);
+}
+
+TEST_CASE("only rules for files let probes call a metadata address") {
+  auto is_refused = [](const char* text, bool refuses_metadata) {
+    sockaddr_storage target{};
+    REQUIRE(read_ip_address(text, 80, target));
+    const probe_rules rules{.refuses_metadata = refuses_metadata};
+    return rules.refusal(reinterpret_cast<const sockaddr&>(target)) != nullptr;
+  };
+  for (const auto* address :
+       {"169.254.169.254", "::ffff:169.254.169.254", "64:ff9b::169.254.169.254",
+        "169.254.170.2", "169.254.170.23", "fd00:ec2::254", "168.63.129.16",
+        "100.100.100.200", "fd20:ce::254"}) {
+    CAPTURE(address);
+    CHECK(is_refused(address, true));
+    CHECK_FALSE(is_refused(address, false));
+  }
+  for (const auto* address :
+       {"169.254.20.10", "169.254.1.1", "::1", "10.0.0.1"})
+    CHECK_FALSE(is_refused(address, true));
 }
 
 } // namespace tls_client_test

@@ -5,6 +5,19 @@
 namespace praetor {
 namespace public_text_test {
 
+TEST_CASE("the output of a check loses the user and the query of each URL") {
+  using texts = std::pair<const char*, const char*>;
+  for (auto [given, shown] :
+       {texts{"HTTP GET http://a:b@web/up?k=1&x: 200 OK",
+              "HTTP GET http://<hidden>@web/up?<hidden>: 200 OK"},
+        {"Get \"https://key@web?sig='1'\": EOF",
+         "Get \"https://<hidden>@web?<hidden>\": EOF"},
+        {"http://web/@a? up? ://", "http://web/@a? up? ://"}}) {
+    CHECK(public_output(given) == shown);
+    CHECK(public_output(shown) == shown);
+  }
+}
+
 TEST_CASE("control characters are shown, not obeyed") {
   CHECK(printable("a\nb\r\tc") == "a\\nb\\r\\tc");
   CHECK(printable("\x1b[2J\x7f") == "\\x1b[2J\\x7f");

@@ -88,9 +88,9 @@ TEST_CASE_FIXTURE(docker_host, "each named port of a container is a service") {
 }
 
 TEST_CASE_FIXTURE(docker_host, "labels give tags and metadata, not secrets") {
-  web->variables = {{"NAME", "image"},    {"TAGS", "a,,b\\,c"},
-                    {"ZONE", "x"},        {"80_ZONE", "y"},
-                    {"ACCOUNT_KEY", "s"}, {"80_PRAETOR-CONTAINER", "forged"}};
+  web->variables = {{"NAME", "image"}, {"TAGS", "a,,b\\,c"}};
+  web->labels.insert(
+      {{"ZONE", "x"}, {"80_ZONE", "y"}, {"80_PRAETOR-CONTAINER", "forged"}});
   auto instance = sync().registrations.at(0).definition.service;
   CHECK(instance.name == "web");
   CHECK(instance.tags == strings{"a", "b,c"});
@@ -98,17 +98,13 @@ TEST_CASE_FIXTURE(docker_host, "labels give tags and metadata, not secrets") {
         string_map{{"zone", "y"}, {container_key, "b"}, {started_key, ""}});
 }
 
-TEST_CASE_FIXTURE(docker_host, "a database's password is not metadata") {
-  web->variables = {{"DB_PASSWD", "s"},
-                    {"DB_PWD", "s"},
-                    {"DB_URL", "postgres://app:s@db/app"},
-                    {"DOCS", "https://wiki/@web"},
-                    {"OWNER", "web@example.com"}};
+TEST_CASE_FIXTURE(docker_host, "variables are no metadata") {
+  web->variables = {{"DB_DSN", "app:s@tcp(db:3306)/shop"},
+                    {"80_OWNER", "web@example.com"},
+                    {"CHECK_API_KEY", "s"},
+                    {"CERTIFICATE", std::string(label_bytes_max, 'x')}};
   auto instance = sync().registrations.at(0).definition.service;
-  CHECK(instance.meta == string_map{{"docs", "https://wiki/@web"},
-                                    {"owner", "web@example.com"},
-                                    {container_key, "b"},
-                                    {started_key, ""}});
+  CHECK(instance.meta == string_map{{container_key, "b"}, {started_key, ""}});
 }
 
 TEST_CASE_FIXTURE(docker_host, "a name for the host's port is reported") {
@@ -135,8 +131,9 @@ TEST_CASE_FIXTURE(docker_host, "labels define checks of the instance") {
 TEST_CASE_FIXTURE(docker_host, "a bad label is reported without its value") {
   for (const char* key :
        {"CHECK_SCRIPT", "CHECK_CMD", "CHECK_HTTP", "CHECK_TTL", "A.B"}) {
-    web->variables = {{key, "@hunter2"}};
+    web->labels[key] = "@hunter2";
     auto problem = sync().problems["web1"];
+    web->labels.erase(key);
     CHECK(problem.find(key) != std::string::npos);
     CHECK(problem.find("hunter2") == std::string::npos);
   }

@@ -146,6 +146,7 @@ std::vector<command> examples() {
           end_overdue{8},
           journal_note{{{"a", "b", "c:1", true, 2}, {{"d", "e", "f:1", true}}},
                        false},
+          history_erase{"a/b"},
           keys_restore{},
           keys_restore{"a/", true, true, true, 5, {{"a/b", "v", 6}}, {"a/c"}}};
 }

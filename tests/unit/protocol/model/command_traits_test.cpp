@@ -50,6 +50,7 @@ TEST_CASE("released commands keep their tag, fence and timer") {
   expect_row(backup_policy_set{}, 61, false);
   expect_row(login_home_set{}, 56, false);
   expect_row(generation_begin{}, 63, false);
+  expect_row(history_erase{}, 64, false);
 }
 
 TEST_CASE(

@@ -47,7 +47,7 @@ TEST_CASE("an instance is there for who may see its node and its service") {
                      service "web" { policy = "read" })",
                   1}}) {
     entry_list all{one};
-    permitted(who(rules), all);
+    permitted(who(rules), all, {});
     CHECK(all.size() == static_cast<std::size_t>(count));
   }
 }

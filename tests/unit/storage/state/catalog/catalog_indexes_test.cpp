@@ -209,7 +209,7 @@ TEST_CASE("catalog indexes agree with the records after changes and reloads") {
     check_name_totals(state.catalog);
     const auto& who = tokens[at % tokens.size()];
     auto visible = all_entries(state.catalog);
-    model::permitted(who, visible);
+    model::permitted(who, visible, {});
     REQUIRE(summary_facts({state.catalog, &who}) == scanned_facts(visible));
   }
 }
