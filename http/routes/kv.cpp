@@ -18,8 +18,13 @@ describe_read(const call& c, const parsed_options& options, read_action& read) {
   read.pretty = options.pretty;
   read.query.name.append(c.rest);
   if (c.from.has_query("history")) {
+    if (c.from.has_query("recurse") || c.from.has_query("keys"))
+      return refuse(400, "?history is for one key; for a prefix, use "
+                         "/v1/changes?prefix=");
     read.query.kind = model::query_kind::key_history;
   } else if (c.from.has_query("at")) {
+    if (c.from.has_query("keys"))
+      return refuse(400, "?at cannot be combined with ?keys; use ?recurse");
     auto at = parse_uint(c.from.query_value("at"));
     if (!at)
       return refuse(400, "Invalid at: " + at.failure().text);

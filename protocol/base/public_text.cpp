@@ -156,7 +156,6 @@ std::string hide_passwords(std::string_view text) {
   return shown.finish();
 }
 
-/// A user without a password is often an API key, and any parameter may be one.
 std::string hide_url_parts(std::string_view text) {
   constexpr std::string_view start = "://";
   rewriter shown(text);
@@ -167,12 +166,7 @@ std::string hide_url_parts(std::string_view text) {
     // As in "HTTP GET URL: 200 OK".
     if (url.ends_with(':'))
       url.remove_suffix(1);
-    const auto query = url.find('?');
-    const auto sign = url.substr(0, url.find_first_of("/?")).rfind('@');
-    if (sign != url.npos)
-      shown.replace(from, from + sign, hidden);
-    if (query != url.npos && query + 1 < url.size())
-      shown.replace(from + query + 1, from + url.size(), hidden);
+    shown.replace(from, from + url.size(), public_url(url));
   }
   return shown.finish();
 }
@@ -252,6 +246,20 @@ std::string printable(std::string_view text) {
       out += text[i];
   }
   return out;
+}
+
+std::string public_url(std::string_view url) {
+  const auto slash = url.find_first_of("/?");
+  const bool has_slashes = slash != url.npos && url.substr(slash, 2) == "//";
+  const auto from = has_slashes ? slash + 2 : 0;
+  const auto sign = url.substr(0, find_mark(url, "/?", from)).rfind('@');
+  const auto query = url.find('?');
+  rewriter shown(url);
+  if (sign != url.npos && sign >= from)
+    shown.replace(from, sign, hidden);
+  if (query != url.npos && query + 1 < url.size())
+    shown.replace(query + 1, url.size(), hidden);
+  return shown.finish();
 }
 
 std::string public_output(std::string_view text) {

@@ -16,8 +16,12 @@ std::string printable(std::string_view text);
 /// paths of access control that name a secret, passwords in URLs, private keys.
 std::string without_secrets(std::string_view text);
 
+/// One URL, even an invalid one, without its user and its query. A user without
+/// a password is often an API key, and any parameter may be one.
+std::string public_url(std::string_view url);
+
 /// The output of a check, which everybody who discovers its service can read.
-/// In addition to `without_secrets`, URLs lose their whole query and user.
+/// In addition to `without_secrets`, it has `public_url` for each URL.
 std::string public_output(std::string_view text);
 
 } // namespace praetor

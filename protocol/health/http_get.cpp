@@ -2,6 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/public_text.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -69,8 +70,10 @@ probe_result http_result(std::string_view method, std::string_view url,
                          int code, std::string_view status,
                          std::string_view body) {
   std::string text("HTTP ");
-  for (auto part : {method, std::string_view(" "), url, std::string_view(": "),
-                    status, std::string_view(" Output: "), body})
+  const auto shown = public_url(url);
+  for (auto part :
+       {method, std::string_view(" "), std::string_view(shown),
+        std::string_view(": "), status, std::string_view(" Output: "), body})
     text += part;
   return {status_of_code(code), std::move(text)};
 }

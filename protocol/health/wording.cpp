@@ -31,8 +31,8 @@ error bad_address(std::string_view address, std::string_view reason) {
 }
 
 error bad_url(std::string_view url, std::string_view reason) {
-  return fail(errc::bad_input, "parse " + quote(without_secrets(url)) + ": " +
-                                   std::string(reason));
+  return fail(errc::bad_input,
+              "parse " + quote(public_url(url)) + ": " + std::string(reason));
 }
 
 // The scheme of a URL (RFC 3986, section 3.1); empty if the text does not start
@@ -237,7 +237,7 @@ std::string request_error(std::string_view method, std::string_view url,
   std::string out(method.empty() ? "Get" : method);
   for (std::size_t i = 0; i < out.size(); ++i)
     out[i] = i == 0 ? upper(out[i]) : to_lower(out[i]);
-  return out + " " + quote(without_secrets(url)) + ": " + std::string(reason);
+  return out + " " + quote(public_url(url)) + ": " + std::string(reason);
 }
 
 status check_request(std::string_view method, std::string_view url,

@@ -286,11 +286,12 @@ constexpr command_row tagged(std::uint8_t tag, command_traits declared) {
   return {tag, command_position<T>(), IsExtended, write, read, declared};
 }
 
+constexpr bool extended_form = true;
+
 // Sorted by tag. Tags are stored on disk: never change or reuse one.
 constexpr auto command_table = [] {
   using namespace traits;
   using enum feature_id;
-  constexpr bool extended = true;
   return std::array{
       tagged<kv_operation>(1, {ungated, fenced, "kvs.apply", "fsm.kvs"}),
       tagged<transaction>(2, {ungated, txn_fence, "txn.apply", "fsm.txn"}),
@@ -304,7 +305,7 @@ constexpr auto command_table = [] {
           6, {ungated, fenced, "session.apply", "fsm.session"}),
       tagged<reap_tombstones>(
           7, {ungated, unfenced, rare_request, "fsm.tombstone"}),
-      tagged<transaction, extended>(
+      tagged<transaction, extended_form>(
           8, {ungated, txn_fence, "txn.apply", "fsm.txn"}),
       tagged<autopilot_set>(9,
                             {ungated, unfenced, rare_request, "fsm.autopilot"}),
@@ -331,9 +332,9 @@ constexpr auto command_table = [] {
           45, {migration_gate, unfenced, rare_request, untimed}),
       tagged<enrollment_command>(
           47, {needs<enrollment>, unfenced, rare_request, untimed}),
-      tagged<kv_operation, extended>(
+      tagged<kv_operation, extended_form>(
           50, {ttl_gate, fenced, "kvs.apply", "fsm.kvs"}),
-      tagged<session_create, extended>(
+      tagged<session_create, extended_form>(
           51, {ttl_gate, fenced, "session.apply", "fsm.session"}),
       // A TTL that has started keeps working if its gate closes again.
       tagged<session_renew>(52, {ungated, fenced, rare_request, untimed}),
@@ -350,7 +351,7 @@ constexpr auto command_table = [] {
           58, {needs<floor_decay>, unfenced, rare_request, untimed}),
       tagged<backup_policy_set>(
           61, {needs<backup_policy>, unfenced, rare_request, untimed}),
-      tagged<acl_change, extended>(
+      tagged<acl_change, extended_form>(
           62, {acl_gate, change_fence, "acl.apply", change_timer}),
       // Only generation zero waits for the gate; see `note_generation`.
       tagged<generation_begin>(63, {ungated, unfenced, rare_request, untimed}),

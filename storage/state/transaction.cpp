@@ -108,8 +108,11 @@ public:
 private:
   template <class Record>
   void add_result(const Record& record) {
-    if (!reader_ || may_see_result(*reader_, record))
-      out_.results.emplace_back(record);
+    if (reader_ && !may_see_result(*reader_, record))
+      return;
+    auto& result = out_.results.emplace_back(record);
+    if (reader_)
+      hide_credentials(*reader_, result);
   }
 
   // -- the catalogue

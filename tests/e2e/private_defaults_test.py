@@ -50,6 +50,9 @@ def earlier_values(binary):
     refused = client.http("GET", f"/v1/kv/web/key?at={first}", None, reader)
     equal(refused.status, 410)
     contains(refused.text, "hidden")
+    for query in "history&recurse", f"at={first}&keys":
+        equal(client.http("GET", f"/v1/kv/web/?{query}", None, writer).status,
+              400)
     equal(client.http("GET", f"/v1/kv/web/key?at={second}&raw", None,
                       reader).text, "b")
     contains(client.cli("changes", f"-token={reader['X-Consul-Token']}",

@@ -28,7 +28,8 @@ KEY_READERS = "builtin/(viewer|global-read-only|nomad-client)"
 # The name of a secret: who may see it, and where. Both are regular expressions.
 ALLOWED = {
     "current value": [(KEY_READERS, "/v1/(kv/|changes)")],
-    "external check": [(SERVICE_WRITERS, "/v1/(health|changes|internal/ui)")],
+    "external check": [(SERVICE_WRITERS,
+                        "/v1/(health|changes|txn|internal/ui)")],
     "tracing key": [("(?!anonymous).*", "/v1/(config/|changes|.*merge-central"
                      "|agent/service/|internal/grpc/bootstrap-params)")],
     "OIDC client secret": [("builtin/global-read-only",
@@ -228,6 +229,10 @@ def readings(host, reader, token, paths):
     headers = {"X-Consul-Token": token} if token else {}
     for path in paths:
         yield path, host.http("GET", path, headers=headers).body
+    for check_id in "ab":
+        read = {"Verb": "get", "Check": {"Node": "far", "CheckID": check_id}}
+        yield "/v1/txn", host.http("PUT", "/v1/txn", [{"Check": read}],
+                                   headers).body
     archive = host.home / reader.replace("/", "-")
     for command in (["doctor"], ["changes"], ["kv", "history", "app/changed"],
                     ["debug", "-duration=1s", "-interval=1s",

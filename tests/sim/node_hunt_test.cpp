@@ -192,7 +192,7 @@ TEST_CASE("a run of each profile is the same in every build") {
       {"crashes", 0x491b24dc632d47bd},      {"disks", 0xb960efba73577717},
       {"clocks", 0xfb58d23630bacbab},       {"members", 0x4581ec24168e1d3b},
       {"sessions", 0xdc12c6d4aad65ac8},     {"backlog", 0xb3b0be5c527af044},
-      {"applications", 0x8bdc3eab0531aee1},
+      {"applications", 0x089e840255b3d07e},
   };
   for (const auto& faults : profiles()) {
     run_options chosen;

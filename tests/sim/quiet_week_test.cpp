@@ -79,7 +79,10 @@ struct operator_desk {
     std::string text;
     for (const auto* list : {"Problems", "Findings", "Groups"})
       for (const auto& item : http::items_of(http::member_of(*report, list)))
-        if (http::text_of(item, "Level") != "note")
+        // The simulated network has no TLS.
+        if (http::text_of(item, "Level") != "note" &&
+            http::text_of(item, "What").find("require TLS") ==
+                std::string::npos)
           for (const auto* field : {"What", "Subject", "Summary"})
             text += http::text_of(item, field) + ' ';
     return text;

@@ -4,6 +4,8 @@
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/later_json.hpp"
 
+#include <utility>
+
 namespace praetor::model {
 namespace {
 
@@ -24,9 +26,11 @@ shared_check without_credentials(const shared_check& stored) {
   if (!stored->definition || !has_credentials(*stored->definition))
     return stored;
   auto shown = std::make_shared<check>(*stored);
-  shown->output = public_output(shown->output);
   auto spec = *stored->definition;
-  spec.http = public_output(spec.http);
+  const auto url = std::exchange(spec.http, public_url(spec.http));
+  if (auto at = shown->output.find(url); at != std::string::npos)
+    shown->output.replace(at, url.size(), spec.http);
+  shown->output = public_output(shown->output);
   for (auto& [name, values] : spec.header)
     values.assign(values.size(), hidden_secret);
   if (!spec.body.empty())

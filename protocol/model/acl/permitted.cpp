@@ -268,8 +268,12 @@ void permitted(const authorizer& who,
   std::erase_if(results,
                 [&](auto& one) { return !std::visit(is_visible, one); });
   for (auto& one : results)
-    if (auto* found = std::get_if<check>(&one); found && found->definition)
-      *found = *shown_to(who, std::make_shared<const check>(*found));
+    hide_credentials(who, one);
+}
+
+void hide_credentials(const authorizer& who, transaction_result& result) {
+  if (auto* found = std::get_if<check>(&result); found && found->definition)
+    *found = *shown_to(who, std::make_shared<const check>(*found));
 }
 
 } // namespace praetor::model

@@ -56,6 +56,9 @@ bool may_see_result(const authorizer& who, const node& record);
 bool may_see_result(const authorizer& who, const service& record);
 bool may_see_result(const authorizer& who, const check& record);
 
+/// Leaves the credentials of a check to tokens that may write it.
+void hide_credentials(const authorizer& who, transaction_result& result);
+
 /// Removes the results of a transaction that the token may not see.
 void permitted(const authorizer& who, std::vector<transaction_result>& results);
 

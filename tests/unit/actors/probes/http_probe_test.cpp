@@ -338,7 +338,7 @@ TEST_CASE("failures are worded in the known way") {
         probe_result{"critical", "Get \"http://" + where + "/\": dial tcp " +
                                      where + ": connect: connection refused"});
   CHECK(one.run({"http://u:p@" + where, "POST"}).output ==
-        "Post \"http://u:***@" + where + "\": dial tcp " + where +
+        "Post \"http://<hidden>@" + where + "\": dial tcp " + where +
             ": connect: connection refused");
   one.web.reply = [](auto&) { return ""; };
   auto get = "Get \"" + one.web.url("/") + "\": ";

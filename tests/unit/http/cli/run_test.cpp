@@ -337,8 +337,9 @@ words choices(std::string_view line) {
 
 TEST_CASE("a shell is told the commands that may follow") {
   CHECK(choices("praetor k") == words{"keygen", "keyring", "kubernetes", "kv"});
-  CHECK(choices("praetor kv ") == words{"delete", "diff", "export", "get",
-                                        "history", "import", "put", "restore"});
+  CHECK(choices("praetor kv ") == words{"delete", "diff", "erase-history",
+                                        "export", "get", "history", "import",
+                                        "put", "restore"});
   CHECK(choices("praetor acl token cl") == words{"clone"});
   CHECK(choices("praetor kv get ").empty());
   CHECK(choices("praetor ").size() > 25);

@@ -5,6 +5,14 @@
 namespace praetor {
 namespace public_text_test {
 
+TEST_CASE("an invalid or relative URL loses its user and query too") {
+  CHECK(public_url("http://u:p w@a/b?k=\"1\" 2") ==
+        "http://<hidden>@a/b?<hidden>");
+  CHECK(public_url("u:p@a:80/b?k") == "<hidden>@a:80/b?<hidden>");
+  CHECK(public_url("/a@b?k=//c@d") == "/a@b?<hidden>");
+  CHECK(public_url("") == "");
+}
+
 TEST_CASE("the output of a check loses the user and the query of each URL") {
   using texts = std::pair<const char*, const char*>;
   for (auto [given, shown] :

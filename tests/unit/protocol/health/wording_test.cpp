@@ -72,7 +72,7 @@ TEST_CASE("request failures name the method and the URL without passwords") {
   CHECK(request_error("POST", "http://a/", "EOF") == "Post \"http://a/\": EOF");
   CHECK(request_error("", "http://a/", "EOF") == "Get \"http://a/\": EOF");
   CHECK(request_error("GET", "http://u:p@a:1/x@y?q=1#f", "EOF") ==
-        "Get \"http://u:***@a:1/x@y?q=1#f\": EOF");
+        "Get \"http://<hidden>@a:1/x@y?<hidden>\": EOF");
   CHECK(request_error("GET", "http://a:1/x@y", "EOF") ==
         "Get \"http://a:1/x@y\": EOF");
 }

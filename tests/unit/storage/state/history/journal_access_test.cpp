@@ -2,6 +2,7 @@
 
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
+#include "storage/state/history/change_records.hpp"
 #include "storage/state/history/change_summary.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -21,6 +22,21 @@ using model::access; // not that of unistd.h
 using storage::state;
 
 using record_set = std::set<const void*>;
+
+// The token of all followers, which is older than every change.
+constexpr const char* follower_accessor =
+    "99999999-9999-9999-9999-999999999999";
+
+// A check whose credentials are hidden is a copy, so its encoding stands for
+// it.
+const void* identity_of(change_kind kind, const void* record) {
+  static std::set<std::string> checks;
+  if (kind != change_kind::check || record == nullptr)
+    return record;
+  auto encoded = archive::written(
+      [&](auto& out) { storage::encode_record(out, kind, record); });
+  return &*checks.insert(std::move(encoded)).first;
+}
 
 // Every prefix of the keys that `random_command` writes.
 const std::vector<std::string> key_prefixes = {"",
@@ -45,7 +61,7 @@ struct token {
 token token_with(const std::string& rules, bool lists_need_rights = false) {
   auto parsed = parse_acl_rules(rules);
   REQUIRE(parsed);
-  return {{*std::move(parsed), false}, {lists_need_rights}};
+  return {{*std::move(parsed), false, follower_accessor}, {lists_need_rights}};
 }
 
 token random_token(prng& random) {
@@ -71,7 +87,8 @@ token random_token(prng& random) {
     if (random.below(2) == 0)
       rules.plain[static_cast<std::size_t>(what)] = level();
   bool allows_by_default = random.below(3) == 0;
-  return {{std::move(rules), allows_by_default}, {random.below(2) == 0}};
+  return {{std::move(rules), allows_by_default, follower_accessor},
+          {random.below(2) == 0}};
 }
 
 // Collects the records of responses, by their addresses in the state.
@@ -83,6 +100,10 @@ struct collector {
   void operator()(const std::vector<std::shared_ptr<const Record>>& records) {
     for (auto& record : records)
       found.insert(record.get());
+  }
+  void operator()(const check_list& checks) {
+    for (auto& one : checks)
+      found.insert(identity_of(change_kind::check, one.get()));
   }
   void operator()(const prepared_list& queries) {
     for (auto& query : queries) // a copy, if its token is hidden
@@ -162,6 +183,13 @@ command next_command(prng& random, const state& now) {
   return mesh_command{encode_change(put)};
 }
 
+command create_followers() {
+  acl_token_put put;
+  put.token.accessor = follower_accessor;
+  put.token.secret = "88888888-8888-8888-8888-888888888888";
+  return acl_change{put};
+}
+
 // A client that keeps a copy of what it may read up to date.
 struct follower {
   token client;
@@ -171,9 +199,9 @@ struct follower {
   void catch_up(const state& now, modify_index since) {
     for (auto& one : from_journal(now, client, {.since = since})) {
       if (one.before)
-        REQUIRE(copy.erase(one.before.get()) == 1);
+        REQUIRE(copy.erase(identity_of(one.kind, one.before.get())) == 1);
       if (one.after)
-        copy.insert(one.after.get());
+        copy.insert(identity_of(one.kind, one.after.get()));
       storage::change_summary block;
       block.add(one);
       REQUIRE(block.may_match({.reader = &client.who}));
@@ -184,7 +212,7 @@ struct follower {
   void check_snapshot(const state& now) const {
     record_set records;
     for (auto& one : from_journal(now, client, {.snapshot = true}))
-      records.insert(one.after.get());
+      records.insert(identity_of(one.kind, one.after.get()));
     auto expected = copy;
     expected.erase(now.autopilot.get()); // no part of a snapshot
     CHECK(records == expected);
@@ -195,8 +223,9 @@ struct follower {
     REQUIRE(last.size() == std::min<std::size_t>(7, received.size()));
     for (std::size_t i = 0; i < last.size(); ++i) {
       auto& expected = received[received.size() - last.size() + i];
-      CHECK((last[i].before == expected.before &&
-             last[i].after == expected.after));
+      for (auto version : {&change::before, &change::after})
+        CHECK(identity_of(last[i].kind, (last[i].*version).get()) ==
+              identity_of(expected.kind, (expected.*version).get()));
     }
   }
 };
@@ -226,7 +255,7 @@ TEST_SUITE("journal access") {
       followers.push_back({token_with(management_rules)});
       while (on.applied < 600) {
         auto since = on.applied;
-        run(on, next_command(random, on));
+        run(on, since == 0 ? create_followers() : next_command(random, on));
         for (auto& one : followers) {
           one.catch_up(on, since);
           REQUIRE(one.copy == from_endpoints(on, one.client));
