@@ -17,7 +17,7 @@ std::optional<std::string> query_scope(const std::string& secret,
     return std::nullopt;
   const auto rights = access.rights_of(secret, state);
   return rights && may_ask(**rights, query, {access.rules().lists_need_rights})
-             ? model::response_scope(**rights, query)
+             ? model::read_scope(**rights, query)
              : std::nullopt;
 }
 
