@@ -314,7 +314,7 @@ rows(("PUT /v1/event/fire/$name", "event:write", "payload"),
 
 # -- the service mesh
 
-rows(("GET /v1/config/proxy-defaults/global", VALID),
+rows(("GET /v1/config/proxy-defaults/global", TOKEN),
      ("GET /v1/config/service-defaults/guarded", "service:read"),
      ("GET /v1/config/exported-services/default", "mesh:read"),
      ("GET /v1/exported-services", "mesh:read"),

@@ -78,7 +78,7 @@ std::optional<std::string> read_scope(const authorizer& who,
 std::optional<std::string> response_scope(const authorizer& who,
                                           const read_query& query) {
   auto scope = read_scope(who, query);
-  if (auto writes = scope ? credential_scope(who, query) : ""; !writes.empty())
+  if (auto writes = credential_scope(who, query); scope && !writes.empty())
     scope->insert(0, 'w' + writes + ':');
   return scope;
 }

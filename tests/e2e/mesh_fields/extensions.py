@@ -27,7 +27,7 @@ def item_rows(owner):
         Adds(f"{item}.Name", OTEL["Name"], "open_telemetry", {item: GRPC}),
         Invalid(f"{item}.Name", "builtin/wasm", "builtin/wasm",
                 {f"{item}.Required": True}),
-        Removes(f"{item}.Required", True, "failure_mode_allow", {item: GRPC}),
+        Adds(f"{item}.Required", False, "failure_mode_allow", {item: GRPC}),
         Adds(f"{item}.Arguments.Script", "-- new", "-- new", {item: LUA}),
         Removes(f"{item}.ConsulVersion", "< 1.16", "-- first",
                 {item: {**LUA, "ConsulVersion": ">= 1.16"}}),
