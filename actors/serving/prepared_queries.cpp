@@ -1,5 +1,6 @@
 #include "actors/serving/prepared_queries.hpp"
 
+#include "protocol/model/acl/check_secrets.hpp"
 #include "storage/state/prepared/query_run.hpp"
 
 #include <algorithm>
@@ -20,11 +21,26 @@ void merge_failover(model::query_found& found, const failover_answer& remote) {
     found.failovers = static_cast<int>(
         std::count_if(targets.begin(), winner, is_peer_target));
     found.entries = remote.entries;
+    // The other datacenter may have applied the query's token.
+    for (auto& entry : found.entries)
+      for (auto& check : entry.checks)
+        check = without_credentials(check);
     found.peer.clear();
   }
   found.failovers += remote.failovers;
   if (!remote.datacenter.empty())
     found.datacenter = remote.datacenter;
+}
+
+// A query's own token lets the caller discover instances, but no more.
+void hide_from_caller(const query_asker& by, model::query_found& found) {
+  static const model::authorizer nobody({}, false);
+  auto caller = by.rights_of(by.token);
+  if (caller && !*caller)
+    return;
+  const model::read_query service{.name = found.query.wanted.service};
+  for (auto& entry : found.entries)
+    hide_credentials(caller ? **caller : nobody, service, entry);
 }
 
 } // namespace
@@ -41,8 +57,11 @@ result<model::query_found> execute(const query_asker& by,
       return found.failure();
     who = *std::move(found);
   }
-  return storage::run_definition(by.now, std::move(query), asked, by.chance,
-                                 who.get());
+  auto found = storage::run_definition(by.now, std::move(query), asked,
+                                       by.chance, who.get());
+  if (by.rights_of)
+    hide_from_caller(by, found);
+  return found;
 }
 
 void fail_over(caf::scheduled_actor* self, const datacenters_actor& to,

@@ -29,7 +29,7 @@ KEY_READERS = "builtin/(viewer|global-read-only|nomad-client)"
 ALLOWED = {
     "current value": [(KEY_READERS, "/v1/(kv/|changes)")],
     "external check": [(SERVICE_WRITERS,
-                        "/v1/(health|changes|txn|internal/ui)")],
+                        "/v1/(health|changes|txn|query|internal/ui)")],
     "tracing key": [("(?!anonymous).*", "/v1/(config/|changes|.*merge-central"
                      "|agent/service/|internal/grpc/bootstrap-params)")],
     "OIDC client secret": [("builtin/global-read-only",

@@ -1,6 +1,5 @@
 #include "storage/state/prepared/query_run.hpp"
 
-#include "protocol/model/acl/check_secrets.hpp"
 #include "storage/state/catalog/distance_sort.hpp"
 #include "storage/state/discovery/floors.hpp"
 #include "storage/state/peering/table.hpp"
@@ -96,12 +95,8 @@ model::entry_list matching_instances(const state& from, const std::string& peer,
       continue;
     auto entry = catalog.entry_of(instances[i]);
     entry.is_held = peer.empty() && floors_of(from).holds(*instances[i]);
-    if (!is_match(wanted, entry) || (who && !may_see(*who, entry)))
-      continue;
-    // The rights may be those of the query's token instead of the caller's.
-    for (auto& check : entry.checks)
-      check = without_credentials(check);
-    entries.push_back(with_effective_checks(std::move(entry)));
+    if (is_match(wanted, entry) && (!who || may_see(*who, entry)))
+      entries.push_back(with_effective_checks(std::move(entry)));
   }
   chance.shuffle(entries);
   if (!node.empty()) {
