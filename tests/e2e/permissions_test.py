@@ -111,7 +111,8 @@ def fits(row, expected, response):
             return "Supplied token does not exist" in text
         # Consul responds with 500 to an event with an unknown token.
         statuses = (403, 500) if "/event/fire/" in row.request else (403,)
-        is_anonymous = row.needs == TOKEN and "anonymous token lacks" in text
+        is_anonymous = (row.request == "GET /v1/config/proxy-defaults/global"
+                        and "anonymous token lacks" in text)
         return status in statuses and (
             "ACL not found" in text or row.needs == NEVER or is_anonymous)
     if row.filtered and status in (200, 404):  # an empty list of keys is 404

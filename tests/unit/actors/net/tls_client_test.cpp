@@ -61,7 +61,8 @@ TEST_CASE("rules let probes call the networks that they name") {
   rules.allowed = network_list({"127.1.0.0/16"});
   CHECK(rules.refusal(target) == nullptr);
   rules.allowed = network_list({"127.2.0.0/16"});
-  CHECK(rules.refusal(target) != nullptr);
+  REQUIRE(rules.refusal(target) != nullptr);
+  CHECK(std::string(rules.refusal(target)) == forbidden_target);
 }
 
 TEST_CASE("only rules for files let probes call a metadata address") {
