@@ -207,7 +207,9 @@ def telemetry(binary, home):
         equal(answers(node, 9103, "/config_dump"), "")
         for sink_port, text in (8125, b"envoy."), (8126, b"team:a"):
             with statsd(node, sink_port) as sink:
-                contains(sink.recv(65536), text)
+                # Envoy adds no tags to the few metrics of its start-up.
+                until(f"a metric with {text}", every=0,
+                      condition=lambda s=sink, t=text: t in s.recv(65536))
 
 
 if __name__ == "__main__":

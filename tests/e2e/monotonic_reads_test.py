@@ -21,6 +21,9 @@ def cluster_with_old_snapshot(binary, home, config=SNAPSHOTS):
     cluster = Cluster(binary, home, config=config)
     leader = cluster.leader()
     follower = cluster.others(leader)[0]
+    if "acl" in config:  # the snapshot must have the token
+        until("the ACLs", lambda: follower.http(
+            "GET", "/v1/acl/token/self?stale&token=root").status == 200)
     snapshots = follower.data_dir / "raft" / "snapshots"
     until("a snapshot", lambda: leader.put("/v1/kv/mode", "old") and list(
         snapshots.glob("*.snapshot")))
