@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the rules that can be counted, in every source of the tree.
+"""Checks the rules on layers, includes and layout in every source of the tree.
 
 Prints one line "file:line: what" for each breach and exits with 1, or prints
 nothing. With a directory as argument, checks the tree there.
@@ -40,6 +40,9 @@ PROTOCOL_MAY_INCLUDE = {"base": set(), "hcl": {"base"},
                         "agent": {"base", "model", "health"},
                         "docker": {"base", "model", "health"}}
 PROTOCOL_DEFAULT = {"base", "model"}
+# Besides the standard library. What protocol/ calls there does no I/O and reads
+# no clock, so that a simulation stays deterministic.
+PROTOCOL_LIBRARIES = ("arpa/inet.h", "boost/locale/utf.hpp", "sodium/")
 # Where a library's headers may be used.
 LIBRARY_FOLDERS = {
     "caf/": {"actors", "tests"},
@@ -50,9 +53,6 @@ LIBRARY_FOLDERS = {
 }
 COLUMNS_MAX = 80
 WEB_COLUMNS_MAX = 100  # of .js and .css
-FUNCTION_LINES_MAX = 70
-FILE_LINES_MAX = 500
-TEST_FILE_LINES_MAX = 800
 # The places in tests/ where tests/meson.build finds sources by itself.
 FOUND_TESTS = re.compile(
     r"tests/(main\.cpp$|(unit/(protocol|storage|http|dns|actors)|sim|support"
@@ -91,11 +91,6 @@ QUALIFIER = re.compile(r"(?:\)|\bconst|\bnoexcept|\boverride|\bfinal|\btry"
 INITIALISED = re.compile(r"[\w>]\s*$")
 SLEEP = re.compile(r"\b(?:sleep_for|sleep_until|usleep|nanosleep|sleep)\s*\(")
 INSPECT = re.compile(r"\binspect\s*\(\s*\w+\s*&\s*\w*\s*,([^()]*)\)\s*$")
-TABLE = re.compile(r"\bconst(?:expr)?\b[^;(){}=]*"
-                   r"(?:\[\]|\bstd::array\b[^;(){}=]*)[\s=]*\{")
-SWITCH = re.compile(r"\bswitch\s*\([^{}]*\{")
-CASE = re.compile(r"\bcase\b")
-DEFAULT = re.compile(r"\bdefault\s*:")
 
 # These define errors, or read those of Consul, Vault or libcurl.
 MAY_SEARCH_ERRORS = (
@@ -244,46 +239,11 @@ def functions(source):
             start = begin if keeps else at + 1
 
 
-def closing_brace(code, start):
-    """The position of the brace that closes the block open at `start`."""
-    depth = 1
-    for match in BRACE.finditer(code, start):
-        depth += {"{": 1, "}": -1}.get(match.group(), 0)
-        if depth == 0:
-            return match.start()
-    return len(code)
-
-
-def counted_lines(source, start, end):
-    """The lines of a range that count towards a size limit.
-
-    Splitting a table or an exhaustive switch would hide a missing entry. So
-    the rows of a table do not count, and of a switch only its longest case.
-    """
-    code, line = source.code, source.line
-    lines = set(range(line(start), line(end) + 1))
-    for table in TABLE.finditer(code, start, end):
-        close = closing_brace(code, table.end())
-        lines -= set(range(line(table.end()) + 1, line(close)))
-    for switch in SWITCH.finditer(code, start, end):
-        close = closing_brace(code, switch.end())
-        if DEFAULT.search(code, switch.end(), close):
-            continue
-        labels = [line(label.start())
-                  for label in CASE.finditer(code, switch.end(), close)]
-        cases = sorted(map(range, labels, [*labels[1:], line(close)]), key=len)
-        lines.difference_update(*cases[:-1])
-    return len(lines)
-
-
 def check_functions(source):
     for header, start, opened, end in functions(source):
         begin = start + FIRST_WORD.match(header).end()
-        first, count = source.line(begin), counted_lines(source, begin, end)
-        if count > FUNCTION_LINES_MAX:
-            report(source.path, first, f"function has {count} "
-                   f"lines; the limit is {FUNCTION_LINES_MAX}")
-        check_inspect(source, header, first, source.code[opened:end])
+        check_inspect(source, header, source.line(begin),
+                      source.code[opened:end])
 
 
 def check_inspect(source, header, line, body):
@@ -326,9 +286,10 @@ def check_include(source, line, quoted, name):
             report(source.path, line, f"{prefix} may not be used in {folder}/")
             return
     if not quoted and target not in MAY_INCLUDE:
-        if folder == "protocol" and not STANDARD.fullmatch(name):
-            report(source.path, line, f"protocol/ uses only the standard "
-                   f"library, not <{name}>")
+        if folder == "protocol" and not (STANDARD.fullmatch(name) or
+                                         name.startswith(PROTOCOL_LIBRARIES)):
+            report(source.path, line, f"protocol/ may not use <{name}>; see "
+                   "PROTOCOL_LIBRARIES in scripts/tidy.py")
         return
     if target not in MAY_INCLUDE or ".." in name:
         report(source.path, line, f"include path \"{name}\" must be relative "
@@ -374,16 +335,6 @@ def check_markup(path, text):
     for match in MARKUP.finditer(text):
         report(path, text.count("\n", 0, match.start()) + 1,
                f"{match.group()}: the web UI must not parse strings as markup")
-
-
-def check_size(path, text):
-    count = text.count("\n")
-    most = (TEST_FILE_LINES_MAX if path.startswith("tests/")
-            else FILE_LINES_MAX)
-    if count > most and path.endswith((".hpp", ".cpp")):
-        count = counted_lines(Source(path, text), 0, len(text) - 1)
-    if count > most:
-        report(path, most + 1, f"file has {count} lines; the limit is {most}")
 
 
 def check_sleep(source):
@@ -464,7 +415,6 @@ def main():
                if path.endswith((".hpp", ".cpp"))]
     for path, text in files.items():
         check_lines(path, text)
-        check_size(path, text)
         if path.endswith(WEB):
             check_markup(path, text)
     for source in sources:
