@@ -126,7 +126,7 @@ export const path_of = (...parts) => escape_path(['/v1', ...parts].join('/'));
 
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 
-// Whether the name can be in the path of a page, and of a request to any release.
+// Whether the name can be in the path of a page, and of a request.
 export const fits_a_path = name => !UNPRINTABLE.test(name)
   && !/^\/|\/\/|(^|\/)\.\.?(\/|$)/.test(name);
 

@@ -1,41 +1,42 @@
 // Compares two texts line by line, and merges two changes of the same text.
 
-const CELLS_MAX = 4_000_000; // above this, a change counts as one whole
+import { diffArrays } from 'diff';
+
+// The library's time grows with the square of the changed lines, and Debian 12's version has no
+// limit for it. So more than about a thousand of them count as one change.
+const CHANGED_LINES_MAX = 1000;
 
 const lines_of = text => text.split('\n');
 
-// The longest common subsequence, as pairs of line numbers.
-function common(a, b) {
-  if (a.length * b.length > CELLS_MAX) return [];
-  const width = b.length + 1;
-  const longest = new Uint32Array((a.length + 1) * width);
-  for (let i = a.length - 1; i >= 0; i--)
-    for (let j = b.length - 1; j >= 0; j--)
-      longest[i * width + j] = a[i] === b[j] ? longest[(i + 1) * width + j + 1] + 1
-        : Math.max(longest[(i + 1) * width + j], longest[i * width + j + 1]);
-  const pairs = [];
-  for (let i = 0, j = 0; i < a.length && j < b.length;) {
-    if (a[i] === b[j]) pairs.push([i++, j++]);
-    else if (longest[(i + 1) * width + j] >= longest[i * width + j + 1]) i++;
-    else j++;
+function parts_of(a, b) {
+  const whole = [{ removed: true, value: a }, { added: true, value: b }];
+  if (Math.abs(a.length - b.length) > CHANGED_LINES_MAX) return whole;
+  let left = CHANGED_LINES_MAX ** 2 / 2 + a.length;
+  const comparator = (x, y) => {
+    if (--left < 0) throw new RangeError('Too many changed lines');
+    return x === y;
+  };
+  try {
+    return diffArrays(a, b, { comparator });
+  } catch {
+    return whole;
   }
-  return pairs;
 }
 
 // Changes from a to b: { from, to, lines } says that `lines` replace a's lines
 // from `from` to before `to`.
 function changes(a, b) {
-  let start = 0, end = 0;
-  while (start < a.length && start < b.length && a[start] === b[start]) start++;
-  while (end < a.length - start && end < b.length - start
-         && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
-  const pairs = common(a.slice(start, a.length - end), b.slice(start, b.length - end))
-    .map(([i, j]) => [i + start, j + start]);
-  const found = [];
-  let i = start, j = start;
-  for (const [x, y] of [...pairs, [a.length - end, b.length - end]]) {
-    if (x > i || y > j) found.push({ from: i, to: x, lines: b.slice(j, y) });
-    [i, j] = [x + 1, y + 1];
+  const shorter = Math.min(a.length, b.length), found = [];
+  let at = 0, end = 0;
+  while (at < shorter && a[at] === b[at]) at++;
+  while (at + end < shorter && a.at(-1 - end) === b.at(-1 - end)) end++;
+  const middle = lines => lines.slice(at, lines.length - end);
+  for (const { added, removed, value } of parts_of(middle(a), middle(b))) {
+    if (!value.length) continue;
+    if ((added || removed) && found.at(-1)?.to !== at) found.push({ from: at, to: at, lines: [] });
+    if (added) found.at(-1).lines = [...found.at(-1).lines, ...value];
+    else at += value.length;
+    if (removed) found.at(-1).to = at;
   }
   return found;
 }

@@ -7,6 +7,7 @@ bundle = [esbuild, '--bundle', '--minify', '--charset=utf8',
 ui_script = custom_target('ui_script',
   input: 'app.js', output: 'app.js',
   command: bundle + '--format=esm',
+  env: {'NODE_PATH': '/usr/share/nodejs'}, # Debian's node-diff and node-js-yaml
   depend_files: files(
     'access.js',
     'api.js',

@@ -8,21 +8,20 @@ import { coordinates, round_trip } from './coordinates.js';
 import { external_checks, follow_external_checks } from './external_checks.js';
 import { filter_bar } from './filters.js';
 import { by, count, duration } from './format.js';
-import { state_of, STATES, Witness } from './health.js';
+import { state_of, Witness } from './health.js';
 import { order_buttons } from './orders.js';
 import { follow_page, paged_table } from './paging.js';
 import {
   copyable, crumbs, facts, fitting_chips, heading, link, link_to, none, not_yet,
   notice, quiet, row, shown, status, url,
 } from './parts.js';
-import { health_bar, health_rank, instances_on, summarize, with_totals } from './service_health.js';
+import { health_bar, with_totals } from './service_health.js';
 import { session_table } from './sessions.js';
 import { table } from './table.js';
 
 const far = seconds => seconds == null ? h('span', { class: 'quiet' }, '–') : duration(seconds);
 
 const node_state = node => state_of(node.Checks.filter(check => !check.ServiceID));
-const rank = node => `${STATES.indexOf(node.Status)} ${node.total ? health_rank(node) : 'last'}`;
 
 // Rows have a side only during a live migration.
 const SIDES = { consul: 'runs Consul', praetor: 'runs praetor', external: 'no agent' };
@@ -33,31 +32,19 @@ function remarks(view, node) {
 }
 
 const columns = view => [
-  { title: 'Node', class: 'name two', order: 'name', sort: one => one.Name.toLowerCase(),
+  { title: 'Node', class: 'name two', order: 'name',
     cell: one => [link_to('nodes', one.Name), remarks(view, one)] },
-  { title: 'Health', class: 'state', order: 'health', sort: rank, cell: one => status(one.Status) },
-  { title: 'Services', class: 'health', order: 'instances', sort: one => -one.total,
+  { title: 'Health', class: 'state', order: 'health', cell: one => status(one.Status) },
+  { title: 'Services', class: 'health', order: 'instances',
     cell: one => with_totals(one).total ? health_bar(with_totals(one)) : '–' },
-  { title: 'Address', class: 'second address', order: 'address', sort: one => one.Address,
-    cell: one => shown(one.Address) },
+  { title: 'Address', class: 'second address', order: 'address', cell: one => shown(one.Address) },
   { title: 'Round trip', class: 'number second', order: 'round-trip',
-    sort: one => one.RoundTrip ?? Infinity, cell: one => far(one.RoundTrip) },
+    cell: one => far(one.RoundTrip) },
 ];
-
-async function node_rows(nodes, signal) {
-  const places = await coordinates(signal);
-  return nodes.map(node => ({
-    Name: node.Node, Address: node.Address, Status: node_state(node),
-    RoundTrip: round_trip(places?.get(own_node()), places?.get(node.Node)),
-    ...summarize(instances_on(node)),
-    texts: [node.Node, node.Address, node.Services.map(service => service.Service),
-      Object.entries(node.Meta || {})].flat(2) }));
-}
 
 const node_list = view => ({
   id: 'nodes', path: '/v1/internal/ui/nodes', needs_agent: true,
   query: () => ({ near: own_node() }), columns: columns(view),
-  rows_of: node_rows, states_of: node => [node.Status], texts_of: node => node.texts,
 });
 
 const open_all = view => follow_page(view, node_list(view));

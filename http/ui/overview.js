@@ -6,7 +6,6 @@ import { change_strip, follow_strip } from './changes.js';
 import { check_output } from './checks.js';
 import { follow_failures } from './failures.js';
 import { by, clock, count, moment, number } from './format.js';
-import { failure_reason, in_maintenance } from './health.js';
 import {
   button, command, heading, link, link_to, not_yet, notice, quiet, shown, status, url,
 } from './parts.js';
@@ -72,38 +71,20 @@ const grouped_failures = ({ Groups, Omitted }) => [...Groups.map(from_group), Om
   level: 'none', topic: 'services', what: link(url('services', '', { status: 'critical' }),
     `${count(Omitted, 'more group')} of failures`) }];
 
-function dead_service(row) {
-  const service = with_totals(row), check = row.Cause;
-  const cause = !service.Critical ? 'End the maintenance, or start another instance.'
-    : check ? `On ${check.Node}, ${failure_reason(check)}`
-      : 'The service’s page shows the failing checks.';
-  return { level: service.Critical ? 'critical' : 'maintenance', topic: 'service',
-    what: [link_to('services', service.Name), ` has no healthy instance (0 of ${service.total}${
-      service.Maintenance ? `, ${service.Maintenance} in maintenance` : ''}).`],
-    advice: shown(cause) };
-}
+const drained_service = row => ({ level: 'maintenance', topic: 'service',
+  what: [link_to('services', row.Name), ` has no healthy instance (0 of ${
+    with_totals(row).total}, ${row.Maintenance} in maintenance).`],
+  advice: 'End the maintenance, or start another instance.' });
 
-const node_problem = check => in_maintenance([check])
-  ? { level: 'maintenance', topic: 'node',
-      what: [link_to('nodes', check.Node), ' is in maintenance: ', shown(check.Notes)],
-      advice: 'Its instances get no traffic until you end the maintenance on the node’s page.' }
-  : { level: 'warning', topic: 'node',
-      what: [link_to('nodes', check.Node), ' is failing, so its instances get no traffic.'],
-      advice: shown(`Cause: ${failure_reason(check)}`) };
+const drained_node = ({ Cause }) => ({ level: 'maintenance', topic: 'node',
+  what: [link_to('nodes', Cause.Node), ' is in maintenance: ', shown(Cause.Notes)],
+  advice: 'Its instances get no traffic until you end the maintenance on the node’s page.' });
 
 function limited({ Items, Matches }, describe, to) {
   const problems = Items.map(describe);
   const more = Matches - NAMED_MAX;
   return more <= 1 ? problems : [...problems.slice(0, NAMED_MAX),
     { ...problems[0], weight: more, what: link(to, `${more} more like these`), advice: null }];
-}
-
-function degraded_services({ Items, Matches }) {
-  const names = Items.slice(0, NAMED_MAX).map(with_totals).map(service =>
-    [link_to('services', service.Name), ` (${service.healthy} of ${service.total} healthy), `]);
-  return { level: 'warning', topic: 'service',
-    what: `${count(Matches, 'service has', 'services have')} lost some instances.`,
-    advice: [names, link(url('services', '', { status: 'critical' }), 'see the list')] };
 }
 
 function problems_of(view) {
@@ -116,13 +97,10 @@ function problems_of(view) {
     .filter(({ Check, Cause }) => !Cause && !repeated.includes(Check));
   return [
     quorum.is_lost && lost_quorum(view),
-    ...data?.report ? grouped_failures(data.report) : [],
-    ...['failed', 'drained'].flatMap(state =>
-      listed(state, dead_service, url('services', '', { status: 'down' }))),
+    ...data ? grouped_failures(data.report) : [],
+    ...listed('drained', drained_service, url('services', '', { status: 'down' })),
     ...findings.map(from_finding),
-    ...['critical', 'maintenance'].flatMap(state =>
-      listed(state, node => node_problem(node.Cause), url('nodes', '', { status: state }))),
-    data?.degraded?.Matches > 0 && degraded_services(data.degraded),
+    ...listed('maintenance', drained_node, url('nodes', '', { status: 'maintenance' })),
   ].filter(Boolean).sort(by(problem => LEVELS.indexOf(problem.level)));
 }
 

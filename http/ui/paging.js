@@ -1,14 +1,12 @@
-// Lists that the server filters, sorts and pages. Servers of earlier releases ignore
-// the parameters and return everything, so the browser then does the same itself.
+// Lists that the server filters, sorts and pages.
 //
-// A list is { id, path, query(), columns, needs_agent? }. For earlier releases it has
-// `rows_of(body, signal)`, `states_of(row)` and `texts_of(row)`, and its columns
-// have `sort(row)`. A column's `order` is its name in the API.
+// A list is { id, path, query(), columns, needs_agent? }. A column's `order` is its name in
+// the API.
 
 import { h } from './view.js';
 import { pause, place } from './api.js';
-import { by, number } from './format.js';
-import { button, has_words } from './parts.js';
+import { number } from './format.js';
+import { button } from './parts.js';
 import { order_of, table } from './table.js';
 
 const PAGE_ROWS = 100;
@@ -27,45 +25,22 @@ function page_query(view, list) {
     tag: view.query.get('tag') || null, search: search_text(view.query.get('q') || '') || null };
 }
 
-// Returns what a current server would respond.
-export function local_page(list, rows, { health, tag, search, sort = 'health', offset, limit }) {
-  const Counts = {};
-  for (const state of rows.flatMap(list.states_of)) Counts[state] = (Counts[state] || 0) + 1;
-  const found = rows.filter(row => (!health || list.states_of(row).includes(health))
-      && (!tag || !row.Tags || row.Tags.includes(tag))
-      && has_words(search, list.texts_of(row), list.states_of(row)))
-    .sort(by(row => row.Name.toLowerCase()))
-    .sort(by(list.columns.find(column => column.order === sort.replace(/^-/, '')).sort));
-  if (sort.startsWith('-')) found.reverse();
-  const Offset = Math.min(offset || 0, Math.max(0, Math.ceil(found.length / limit) - 1) * limit);
-  return { Total: rows.length, Matches: found.length, Offset, Counts,
-    Tags: rows.flatMap(row => row.Tags || []), Items: found.slice(Offset, Offset + limit) };
-}
-
 // Keeps the page that the URL selects in `view.data`.
 export function follow_page(view, list) {
   const { signal } = view;
-  let reading, all_rows;
+  let reading;
   signal.addEventListener('abort', () => reading.abort());
-  const page_locally = () => { view.data = local_page(list, all_rows, page_query(view, list)); };
   async function start(delay_ms) {
     reading?.abort();
     const own = reading = new AbortController();
     await Promise.all([list.needs_agent && place.learnt, pause(delay_ms, own.signal)]);
-    view.follow(list.path, page_query(view, list), async (body, _, awake) => {
-      const was_local = Boolean(all_rows);
-      const rows = body.Items ? null : await list.rows_of(body, awake);
-      if (own.signal.aborted) return;
-      all_rows = rows;
-      if (rows) page_locally();
-      else if (was_local) start(0); // the server was upgraded, and the query may be outdated
-      else view.data = body;
+    view.follow(list.path, page_query(view, list), page => {
+      if (!own.signal.aborted) view.data = page;
     }, own.signal);
   }
   view.on_query = name => {
     if (name !== 'page') view.query.delete('page');
-    if (all_rows) page_locally();
-    else start(name === 'q' ? TYPING_MS : 0);
+    start(name === 'q' ? TYPING_MS : 0);
   };
   start(0);
 }
@@ -87,6 +62,5 @@ function pager(view, position) {
 }
 
 export const paged_table = (view, list, caption) => [pager(view, 'above'),
-  table(view, list.id, caption, list.columns, view.data.Items, row => row.Name,
-    { is_sorted: true }),
+  table(view, list.id, caption, list.columns, view.data.Items, row => row.Name),
   pager(view, 'below')];

@@ -161,7 +161,7 @@ export const filter_box = (view, label) => h('input', {
 // Whether every word of the filter is somewhere in the texts.
 export const matches = (view, ...texts) => has_words(view.query.get('q'), ...texts);
 
-export function has_words(search, ...texts) {
+function has_words(search, ...texts) {
   const words = (search || '').toLowerCase().split(/\s+/).filter(Boolean);
   if (!words.length) return true;
   const all = texts.flat().join('\n').toLowerCase();

@@ -1,6 +1,6 @@
 // A search in all keys and values below a prefix. The server selects the keys, and
-// this page reads their values. Servers of earlier releases return every key, so the
-// page shows its progress and can be stopped.
+// this page reads their values. There may be many, so it shows its progress and can
+// be stopped.
 
 import { h } from './view.js';
 import { explain } from './api.js';

@@ -5,16 +5,16 @@ import { filter_bar, STATUSES } from './filters.js';
 import { count } from './format.js';
 import { follow_page, paged_table } from './paging.js';
 import { fitting_chips, heading, link_to, none, not_yet, notice, shown } from './parts.js';
-import { health_bar, health_rank, service_rows, states_of, with_totals } from './service_health.js';
+import { health_bar, with_totals } from './service_health.js';
 
 const check_types = service => service.CheckTypes.filter(type => type !== 'maintenance')
   .map(type => type || 'untyped');
 
 const columns = [
-  { title: 'Service', class: 'name two', order: 'name', sort: service => service.Name.toLowerCase(),
+  { title: 'Service', class: 'name two', order: 'name',
     cell: service => [h('div', { title: service.Name }, link_to('services', service.Name)),
       h('small', null, shown(service.Sidecars.length ? 'with sidecar' : service.Kind || ''))] },
-  { title: 'Instances', class: 'health', order: 'health', sort: health_rank,
+  { title: 'Instances', class: 'health', order: 'health',
     cell: service => health_bar(with_totals(service)) },
   { title: 'Check types', class: 'second',
     cell: service => shown(check_types(service).join(', ')) },
@@ -23,8 +23,7 @@ const columns = [
 
 export const service_list = {
   id: 'services', path: '/v1/internal/ui/services', query: () => ({ 'instance-health': '' }),
-  columns, rows_of: service_rows, states_of,
-  texts_of: row => [row.Name, row.Sidecars, row.Tags, check_types(row)].flat(),
+  columns,
 };
 
 const open = view => follow_page(view, service_list);

@@ -55,7 +55,7 @@ function sorted(rows, columns, order) {
 }
 
 function head_cell(view, id, column, order) {
-  if (!column.sort)
+  if (!column.sort && !column.order)
     return h('th', { key: column.title, scope: 'col', class: column.class }, column.title);
   const here = order.title === column.title;
   const turn = () =>
@@ -69,12 +69,12 @@ function head_cell(view, id, column, order) {
 // `columns`: { title, cell(row), sort(row)?, class? }. The first one names the
 // row. `details(row)` is the content below an expanded row. Such rows differ in
 // height, so the first `limit` rows are drawn instead of the visible ones.
-// `is_sorted` means that the rows already have the selected order.
+// The server sorts by a column that has `order` instead of `sort`.
 export function table(view, id, caption, columns, rows, key_of, options = {}) {
-  const { details, limit, is_sorted } = options;
+  const { details, limit } = options;
   view.tables ||= {};
   const order = order_of(view, id);
-  const list = is_sorted ? rows : sorted(rows, columns, order);
+  const list = sorted(rows, columns, order);
   const [from, to] = limit ? [0, limit] : in_sight(view.tables[id], list.length);
   const detail_row = (key, content) => content && h('tr', { key, class: 'details' },
     h('td', { colspan: String(visible_columns(columns)) }, content));

@@ -10,12 +10,15 @@ VALID = "No syntax errors"
 SYNTAX = {
     "YAML": [
         ("a:\n- b: 1\n  c: [x, {y: 'it''s'}]\n- &d e\nf: |\n  g: h: i\n"
-         "j: http://k # l\nm: long\n  text\n---\na: 1\n", VALID),
-        ("a:\n    b: 1\n  c: 2", "Line 3: the indentation"),
-        ("a: 1\n  b: 2", "Line 2: unexpected indentation"),
-        ("a:\n\tb: 1", "Line 2: tabs"), ("a: 1\na: 2", "Line 2: duplicate"),
-        ("a: 1\nb", "Line 2: expected"), ('a: "b', "Line 1: unterminated"),
-        ("a: [b\nc: 1", "Line 1: a bracket"), ("a: b: c", "needs quotes")],
+         "j: http://k # l\nm: long\n  text\n---\na: !Ref b\n", VALID),
+        ("a: &a {b: 1}\nc:\n  <<: *a\n  <<: {d: 2}", VALID),
+        ("a:\n    b: 1\n  c: 2", "Line 3: bad indentation"),
+        ("a: 1\n  b: 2", "Line 2: bad indentation"),
+        ("a:\n\tb: 1", "Line 2: tab"), ("a: 1\na: 2", "Line 2: duplicate"),
+        ("a: 1\nb", "can not read a block mapping"),
+        ('a: "b', "within a double quoted scalar"),
+        ("a: [b\nc: 1", "Line 2: missed comma"), ("a: *b", "alias"),
+        ('a: "\\q"', "Line 1: unknown escape")],
     "HCL": [
         ('a "b" {\n  c = ["${d("e")}", 1] # }\n  f = <<EOF\n{ "\nEOF\n}\n'
          "g = { for h in i : h => h == 1 }", VALID),

@@ -1,13 +1,8 @@
 #!/usr/bin/env python3
-"""The paged lists of the web UI, with current and earlier servers."""
+"""The paged lists of the web UI."""
 
 from node import Node, check, equal, main, test, until
-from ui_pages import browser, register, see, select, type_in
-
-# Earlier releases ignore these parameters.
-WITHOUT_PAGING = """const fetch_now = window.fetch;
-  window.fetch = (path, how) =>
-    fetch_now(path.replace(/\\b(paged|search)=/g, 'ignored='), how);"""
+from ui_pages import register, see, select, type_in
 
 # One of the 5,000 hosts has failed.
 MANY_HOSTS = """const fetch_real = window.fetch;
@@ -69,18 +64,6 @@ def current_server(binary):
         .filter(read => /internal.ui|health.state/.test(read.name))
         .map(read => read.decodedBodySize)""")
     check(max(sizes) < 8000, f"the overview read {sizes} bytes")
-
-
-@test("lists look the same if the server ignores the paging parameters")
-def earlier_server(binary):
-    tab = browser()
-    tab.devtools("Page.enable")
-    script = tab.devtools("Page.addScriptToEvaluateOnNewDocument",
-                          source=WITHOUT_PAGING)
-    try:
-        browse(start_agent(binary))
-    finally:
-        tab.devtools("Page.removeScriptToEvaluateOnNewDocument", **script)
 
 
 @test("the cluster page stays short, and shows failed hosts first")
