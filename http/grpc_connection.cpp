@@ -1,6 +1,8 @@
 #include "http/grpc_connection.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/strings.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -24,16 +26,12 @@ nghttp2_nv wire_header(std::string_view name, std::string_view value) {
 
 // gRPC's own form of text in headers: as in URLs, where it has to be.
 std::string escaped(std::string_view text) {
-  constexpr const char* digits = "0123456789ABCDEF";
   std::string out;
   for (unsigned char c : text) {
-    if (c >= ' ' && c <= '~' && c != '%') {
+    if (c >= ' ' && c <= '~' && c != '%')
       out += static_cast<char>(c);
-      continue;
-    }
-    out += '%';
-    out += digits[c >> 4];
-    out += digits[c & 15];
+    else
+      out += '%' + upper_case(to_hex(c));
   }
   return out;
 }

@@ -1,11 +1,10 @@
 boost_json = cxx.find_library('boost_json')
 zlib = dependency('zlib')
 crypto = dependency('libcrypto')
-# Only their headers: these two are loaded when they are first needed.
+# Only its headers: it is loaded when it is first needed.
 curl = dependency('libcurl').partial_dependency(compile_args: true,
   includes: true)
-yaml = dependency('yaml-0.1').partial_dependency(compile_args: true,
-  includes: true)
+yaml = dependency('yaml-0.1')
 dl = dependency('dl')
 re2 = dependency('re2')
 nghttp2 = dependency('libnghttp2')

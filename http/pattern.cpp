@@ -25,8 +25,8 @@ std::string as_utf8(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
-    auto rune = model::decode_rune(text);
-    model::append_rune(out, rune.value);
+    auto rune = decode_rune(text);
+    append_rune(out, rune.value);
     text.remove_prefix(rune.width);
   }
   return out;
@@ -62,7 +62,7 @@ public:
 
   bool matches(std::string_view text) const override {
     text = text.substr(0, text_bytes_max_);
-    if (model::invalid_utf8(text).empty())
+    if (invalid_utf8(text).empty())
       return match(text, nullptr, 0);
     return match(as_utf8(text), nullptr, 0);
   }
@@ -159,7 +159,7 @@ result<model::text_pattern_ptr> compile_for_texts(std::string_view pattern,
                                      std::to_string(pattern.size()) +
                                      " bytes; the limit is " +
                                      std::to_string(pattern_bytes_max));
-  if (auto wrong = model::invalid_utf8(pattern); !wrong.empty())
+  if (auto wrong = invalid_utf8(pattern); !wrong.empty())
     return refusal(RE2::ErrorBadUTF8, wrong);
   auto made = std::make_shared<const compiled_pattern>(pattern, text_bytes_max);
   auto& engine = made->engine();

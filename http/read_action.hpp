@@ -23,7 +23,6 @@ enum class read_form : std::uint8_t {
   events,            // of changes, one after the other
   topology,          // who calls whom in the mesh
   imported_services, // of all peerings
-  with_user,         // a global token with its user
   with_datacenters,  // tokens with the secondary that they are local to
 };
 

@@ -2,6 +2,9 @@
 
 #include "http/route_policy.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
+#include "protocol/base/utf8.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -44,11 +47,7 @@ bool decode(std::string_view text, bool plus_is_space, std::string& out) {
 }
 
 void append_escaped(std::string& out, char c) {
-  constexpr char digits[] = "0123456789ABCDEF";
-  auto byte = static_cast<unsigned char>(c);
-  out.push_back('%');
-  out.push_back(digits[byte >> 4]);
-  out.push_back(digits[byte & 15]);
+  out += '%' + upper_case(to_hex(c));
 }
 
 /// The length of "scheme://" at the start of the target, or 0.
@@ -94,34 +93,6 @@ bool is_unprintable(std::uint32_t character) {
       high = middle;
   }
   return low < std::size(unprintable) && unprintable[low].first <= character;
-}
-
-struct decoded {
-  std::uint32_t character;
-  std::size_t size;
-};
-
-/// The character at the start of the text, which is not empty.
-decoded decode_utf8(std::string_view text) {
-  constexpr decoded broken{0xFFFD, 1};
-  auto first = static_cast<unsigned char>(text[0]);
-  if (first < 0x80)
-    return {first, 1};
-  std::size_t size = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  if (first < 0xC2 || first > 0xF4 || text.size() < size)
-    return broken;
-  std::uint32_t character = first & (0xFFu >> (size + 1));
-  for (std::size_t i = 1; i < size; ++i) {
-    auto next = static_cast<unsigned char>(text[i]);
-    if ((next & 0xC0) != 0x80)
-      return broken;
-    character = (character << 6) | (next & 0x3Fu);
-  }
-  constexpr std::uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-  bool surrogate = character >= 0xD800 && character <= 0xDFFF;
-  if (character < smallest[size] || character > 0x10FFFF || surrogate)
-    return broken;
-  return {character, size};
 }
 
 } // namespace
@@ -252,7 +223,7 @@ bool has_unprintable(std::string_view path) {
       path.remove_prefix(1);
       continue;
     }
-    auto [character, size] = decode_utf8(path);
+    auto [character, size, is_valid] = decode_rune(path);
     if (is_unprintable(character))
       return true;
     path.remove_prefix(size);

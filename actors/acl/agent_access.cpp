@@ -150,7 +150,7 @@ public:
         require(who_, resource::keyring, reads ? access::read : access::write);
     if (allowed)
       return {};
-    // Scripts may match these texts, which earlier releases sent on their own.
+    // Scripts that were written for Consul match these texts.
     auto denial = allowed.failure();
     denial.text += reads ? " (Reading keyring denied by ACLs)"
                          : " (Modifying keyring denied due to ACLs)";

@@ -57,18 +57,7 @@ std::string shared_rules::text() const {
   std::string sections;
   for (const auto& policy : policies)
     sections.append(policy->text).append(policy_section_end);
-  sections += own_text;
-  if (sections.size() <= model::acl_rules_bytes_max)
-    return sections;
-  // Earlier releases parse the text as a whole. It may fit their limit without
-  // the rules that several policies repeat.
-  auto merged = model::parse_acl_rules(own_text);
-  if (!merged)
-    return sections;
-  for (const auto& policy : policies)
-    merge(*merged, policy->rules);
-  auto whole = model::write_acl_rules(*merged);
-  return whole.size() <= model::acl_rules_bytes_max ? whole : sections;
+  return sections + own_text;
 }
 
 std::shared_ptr<const parsed_policy>

@@ -21,8 +21,8 @@ constexpr span floor_recovery_time = std::chrono::minutes(1);
 constexpr const char* floor_is_holding = "MinHealthyPercent is holding";
 constexpr const char* servers_are_unavailable = "the servers are unavailable";
 
-// Null if nothing pauses. Older servers lack the route, and an instance whose
-// token is denied could never report its recovery.
+// Null if nothing pauses. A denial does not, because an instance whose token is
+// denied could never report its recovery.
 const char* pause_reason(const http::api_response& response) {
   if (response.status == 0 || response.status == 429 || response.status >= 500)
     return servers_are_unavailable;

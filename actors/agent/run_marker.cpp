@@ -6,22 +6,14 @@
 #include <ctime>
 #include <fcntl.h>
 #include <fstream>
-#include <sys/stat.h>
 #include <unistd.h>
 
 namespace praetor::actors {
 namespace {
 
 constexpr const char* run_marker_name = "/running";
+// Without this word, 0.6.0 ignores the saved results after a rollback.
 constexpr const char* results_mark = " results";
-
-// Releases without the marker save their member list whenever they join. It
-// shows only that they ran since the boot, and not for how long.
-bool has_saved_members_since(const std::string& data_dir, std::int64_t time) {
-  struct stat file {};
-  return ::stat((data_dir + "/serf/members").c_str(), &file) == 0 &&
-         file.st_mtime >= time;
-}
 
 } // namespace
 
@@ -31,7 +23,6 @@ host_uptime read_host_uptime() {
   timespec uptime{};
   ::clock_gettime(CLOCK_BOOTTIME, &uptime);
   now.seconds = uptime.tv_sec;
-  now.booted_at = std::time(nullptr) - now.seconds;
   return now;
 }
 
@@ -56,8 +47,6 @@ bool has_run_recently(const std::string& data_dir, const host_uptime& now,
   if (max_age <= span{} || now.boot_id.empty())
     return false;
   std::ifstream marker(data_dir + run_marker_name);
-  if (!marker)
-    return has_saved_members_since(data_dir, now.booted_at);
   host_uptime last;
   if (!(marker >> last.boot_id >> last.seconds) ||
       last.boot_id != now.boot_id || last.seconds < 0 ||
@@ -74,12 +63,6 @@ bool has_rebooted(const std::string& data_dir, const host_uptime& now) {
   std::string boot_id;
   std::ifstream(data_dir + run_marker_name) >> boot_id;
   return !now.boot_id.empty() && boot_id != now.boot_id;
-}
-
-bool has_saved_results(const std::string& data_dir) {
-  std::ifstream marker(data_dir + run_marker_name);
-  std::string line;
-  return std::getline(marker, line) && line.ends_with(results_mark);
 }
 
 } // namespace praetor::actors

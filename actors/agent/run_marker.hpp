@@ -13,9 +13,8 @@ namespace praetor::actors {
 inline constexpr span run_marker_interval = std::chrono::seconds(5);
 
 struct host_uptime {
-  std::string boot_id;        // empty: unknown
-  std::int64_t seconds = 0;   // since the boot, including suspension
-  std::int64_t booted_at = 0; // in seconds since 1970
+  std::string boot_id;      // empty: unknown
+  std::int64_t seconds = 0; // since the boot, including suspension
 };
 
 host_uptime read_host_uptime();
@@ -29,8 +28,5 @@ bool has_run_recently(const std::string& data_dir, const host_uptime& now,
 
 /// Call this before the agent writes to the directory, too.
 bool has_rebooted(const std::string& data_dir, const host_uptime& now);
-
-/// False after a rollback to a release that leaves the saved results outdated.
-bool has_saved_results(const std::string& data_dir);
 
 } // namespace praetor::actors

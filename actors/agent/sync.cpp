@@ -162,7 +162,7 @@ void send(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
 
 // Whether the token lacks a permission for the command. On a server this is the
 // server's own decision. A client agent's commands are authorized again by the
-// server, unless that runs an earlier release.
+// server.
 bool is_blocked(const agent_state& state, const model::command& command,
                 const std::string& token) {
   auto& context = *state.context;
@@ -194,7 +194,7 @@ bool is_unresolved(const agent_state& state, const std::string& token) {
 model::stamp stamp_of_change(const agent_state& state, model::author by,
                              const std::string& token) {
   auto& context = *state.context;
-  if (!context.journal_time || context.published->gossip.has_older_servers())
+  if (!context.journal_time)
     return {};
   if (by.node.empty()) {
     by.node = state.local.node;
@@ -366,7 +366,7 @@ void compare(agent_ptr self) {
     update_blocked_tag(self);
   };
   auto& state = self->state;
-  if (state.context->published->gossip.enforces_agent_tokens())
+  if (state.context->published->gossip.servers_have_acls())
     state.core.expect_access_control();
   state.context->published->jobs.expect_report(
       anti_entropy_job,

@@ -111,8 +111,7 @@ backup_context current_backup_context(const backup_keeper_state& state) {
   const auto& shared = *state.readers;
   return {shared.state.newest().shared()->backup_policy,
           servers_in_raft(shared), state.leads,
-          shared.gossip.allows(model::feature_id::backup_policy) &&
-              shared.raft.current_leadership()->leader_known};
+          shared.raft.current_leadership()->leader_known};
 }
 
 backup_request current_backup_request(const backup_keeper_state& state) {

@@ -205,10 +205,10 @@ backup_plan plan_backups(const std::string& server_id,
   if (auto keys = read_keys(plan.target.key_file); !keys)
     plan.rejection = keys.failure().text;
   plan.target.retention = backups_to_retain(own, cluster, plan.target.path);
-  if (!context.is_shared || !context.servers.contains(server_id))
+  if (!context.has_leader || !context.servers.contains(server_id))
     return plan;
   plan.conflict = describe_backup_conflict(choices, cluster);
-  // A follower that has just started may not know of older servers yet.
+  // Only the leader stores the first policy.
   if (policy != stored && (context.policy || context.leads)) {
     ++policy.version;
     plan.update = policy;

@@ -15,7 +15,7 @@ struct backup_context {
   std::shared_ptr<const model::backup_policy> policy;
   backup_servers servers;
   bool leads = false;
-  bool is_shared = false; // the feature gate is open, and there is a leader
+  bool has_leader = false;
   bool operator==(const backup_context&) const = default;
 };
 

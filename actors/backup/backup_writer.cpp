@@ -1,6 +1,5 @@
 #include "actors/backup/backup_writer.hpp"
 
-#include "protocol/base/strings.hpp"
 #include "actors/backup/backup_copier.hpp"
 #include "actors/backup/backup_location.hpp"
 #include "actors/backup/state_archive.hpp"
@@ -21,7 +20,8 @@ constexpr job_kind backup_retention_job{
     .is_leader_only = true};
 constexpr job_kind backup_others_job{
     .name = "backup-others",
-    .problem = "Backups of another cluster or an earlier release never expire",
+    .problem =
+        "Backups that this cluster has not marked as its own never expire",
     .advice = "Keep them for as long as you may need to restore them.",
     .level = health::severity::note,
     .grace = {},
@@ -94,7 +94,7 @@ bool choose_backup_target(backup_writer_state& state,
 
 void report_other_writers(const backup_folder& in, const backup_target& target,
                           const backup_inventory& inventory, wall_ns now) {
-  // Before this term, a leader of an earlier release may have been writing.
+  // What others wrote before this term is no sign of a second writer.
   const auto recent =
       3 * std::min<span>(target.interval, std::chrono::days(1)).count();
   const auto active = inventory.other_writers(
@@ -268,7 +268,7 @@ add_backup(const backup_folder& in, const backup_entry& backup,
            const std::function<result<std::uint64_t>()>& write) {
   std::vector<std::string> companions;
   // A bucket that was never listed may still accept the backup. A marker would
-  // declare an older release's backup, whose key is unknown, as unencrypted.
+  // declare a backup whose key is unknown as unencrypted.
   if (!in.writer.empty() && !backup.key.empty())
     companions.push_back(
         marker_file_name(backup.created_at, in.writer, servers));

@@ -13,9 +13,6 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/operator/render_restore.hpp"
 #include "http/replies.hpp"
-#include "storage/state/acl/sign_on_export.hpp"
-#include "storage/state/discovery/updater.hpp"
-#include "storage/state/enrollment/table.hpp"
 #include "storage/state/kv/key_restorer.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
@@ -191,12 +188,6 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
       cause += "; you may delete the files in " + earlier.path();
     return reject(500, cause);
   }
-  if (job->spool->compressed_bytes() > storage::restore_bytes_max &&
-      !is_feature_enabled(self, gossip::feature_id::large_restores))
-    return reject(
-        503, "more than " + std::to_string(storage::restore_bytes_max >> 20) +
-                 " MiB of compressed state require the large-restores "
-                 "feature (see 'praetor operator features')");
   if (job->spool->is_written()) {
     self->state.parts.release_memory();
     if (auto ok = check_restore_memory(*self->state.parts.cluster_state,
@@ -213,31 +204,10 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
             [=](caf::error& why) { job->promise.deliver(why); });
 }
 
-// Older servers could not decode such a state, and would continue with theirs.
+// A server without the feature could not decode such a state.
 std::string closed_gate_of(snapshot_archiver_ptr self,
                            const storage::state& archived) {
-  using gossip::feature_id;
-  auto lacks = [&](feature_id id) { return !is_feature_enabled(self, id); };
-  if (lacks(feature_id::policy_templates) &&
-      !archived.acl.custom_templates().empty())
-    return "templates require the policy-templates";
-  if (lacks(feature_id::single_sign_on) && has_sign_on_records(archived.acl))
-    return "OIDC records require the single-sign-on";
-  if (lacks(feature_id::current_api) &&
-      (mesh_of(archived).virtual_ips.is_enabled() || archived.peerings))
-    return "virtual IPs or peerings require the current-api";
-  if (lacks(feature_id::enrollment) && archived.enrollment)
-    return "agent CA requires the enrollment";
-  if (lacks(feature_id::ephemeral_hosts) && has_ephemeral_records(archived))
-    return "join tokens or hosts require the ephemeral-hosts";
-  if (lacks(feature_id::client_limits) && archived.client_limits)
-    return "rate limits require the client-limits";
-  if (lacks(feature_id::local_logins) &&
-      archived.acl.login_home() != model::login_home::undecided)
-    return "ACLs of a secondary datacenter require the local-logins";
-  if (lacks(feature_id::discovery_rules) && has_discovery_rules(archived))
-    return "config entries require the discovery-rules";
-  if (lacks(feature_id::release_0_7) &&
+  if (!is_feature_enabled(self, gossip::feature_id::release_0_7) &&
       std::ranges::any_of(all_peers(archived), [](const auto& peer) {
         return peer->peering->dialer_generation != 0;
       }))

@@ -6,7 +6,7 @@
 namespace praetor::actors {
 namespace {
 
-// HTTP/1.0 and agents of earlier releases need the archive in one response.
+// A client with HTTP/1.0 needs the archive in one response.
 constexpr std::size_t whole_archive_bytes_max = std::size_t{256} << 20;
 
 http::rendered_ptr lost_transfer() {
@@ -35,8 +35,7 @@ http::rendered_ptr archive_transfers::send(const archive_request& request,
       return http::error_reply(
           500, "failed to save the snapshot: it exceeds the limit of " +
                    std::to_string(whole_archive_bytes_max) +
-                   " bytes for HTTP/1.0 and for agents of earlier releases; "
-                   "use HTTP/1.1 and an upgraded agent");
+                   " bytes for HTTP/1.0; use HTTP/1.1");
   }
   current.offset += body.size();
   http::rendered response;

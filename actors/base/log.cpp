@@ -152,19 +152,20 @@ void write_standard_output(std::string_view text) {
 
 class syslog_sink final : public spdlog::sinks::base_sink<std::mutex> {
 public:
-  explicit syslog_sink(syslog_writer to) : to_(std::move(to)) {}
+  explicit syslog_sink(std::unique_ptr<log_queue> queue)
+      : queue_(std::move(queue)) {}
 
 protected:
   void sink_it_(const spdlog::details::log_msg& message) override {
     // RFC 3164's severities for spdlog's levels, from trace to off.
-    constexpr int severities[] = {7, 7, 6, 4, 3, 2, 2};
-    to_.write(severities[message.level],
-              {message.payload.data(), message.payload.size()});
+    constexpr char severities[] = {7, 7, 6, 4, 3, 2, 2};
+    queue_->push(std::string(1, severities[message.level])
+                     .append(message.payload.data(), message.payload.size()));
   }
   void flush_() override {}
 
 private:
-  syslog_writer to_;
+  std::unique_ptr<log_queue> queue_;
 };
 
 // "[INFO] " and so on: the names that Consul's log readers look for, padded
@@ -301,8 +302,7 @@ status start_log(const log_options& options, std::shared_ptr<log_hub> hub) {
     add(std::make_shared<queued_sink>(*std::move(queue)));
   }
   if (!options.syslog_facility.empty()) {
-    auto to =
-        syslog_writer::open(options.syslog_facility, options.syslog_socket);
+    auto to = start_syslog(options.syslog_facility);
     if (!to)
       return to.failure();
     add(std::make_shared<syslog_sink>(*std::move(to)));

@@ -22,7 +22,6 @@ struct log_options {
   std::string file; // or a folder; empty: standard output only
   log_rotation rotation;
   std::string syslog_facility; // empty: nothing goes to syslog
-  std::string syslog_socket = syslog_socket_usual;
 };
 
 /// How a follower gets its lines.
@@ -57,7 +56,7 @@ private:
 };
 
 /// Sets up spdlog's default logger; lines also go to the hub. A file that
-/// cannot be written and a syslog that is not there are refused.
+/// cannot be written is refused.
 status start_log(const log_options& options, std::shared_ptr<log_hub> hub);
 
 /// Changes the level of the running log.

@@ -1,6 +1,6 @@
 // Until a server has signed a certificate, nobody else here hears of servers:
-// they would refuse whatever is asked without one. Servers that sign none, such
-// as those of earlier versions, are asked without.
+// they would refuse whatever is asked without one. Servers that sign none are
+// asked without.
 
 #include "actors/certificates/keeper.hpp"
 
@@ -56,7 +56,7 @@ span time_to_renewal(certificate_keeper_state& state,
   return std::chrono::seconds(life * 2 / 3 - static_cast<std::int64_t>(early));
 }
 
-// Servers of earlier versions sign nothing, and may have no TLS at all: once
+// Servers without auto_encrypt sign nothing, and may have no TLS at all: once
 // none of them could be reached, they are asked the other way.
 void on_no_signer(certificate_keeper_ptr self, const std::string& server,
                   const caf::error& why) {

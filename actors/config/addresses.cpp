@@ -126,8 +126,8 @@ public:
           "where `addresses` says");
   }
 
-  /// Expands the templates in the lists of other hosts. Earlier releases
-  /// accepted any entry, so a failure is only a warning.
+  /// Expands the templates in the lists of other hosts. A failure is only a
+  /// warning, because the agent can work with the remaining entries.
   void remote_hosts() {
     auto& config = draft_.config;
     auto& join = config.join;

@@ -58,10 +58,6 @@ status create_join_token(const open_request& to, const serving_parts& with,
   auto wanted = read_join_token_request(action.body, wall_now());
   if (!wanted)
     return wanted.failure();
-  if (wanted->record.forget_after != span{} &&
-      !with.readers->source().gossip.allows(model::feature_id::ephemeral_hosts))
-    return fail(errc::conflict, "the ephemeral-hosts feature is not enabled "
-                                "yet (see 'praetor operator features')");
   auto secret = make_secret_bytes(16);
   if (!secret)
     return secret.failure();

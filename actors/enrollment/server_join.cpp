@@ -106,10 +106,8 @@ private:
     if (!request.datacenter.empty() && request.datacenter != host_.datacenter)
       return bad_input("datacenter must be that of the cluster, \"" +
                        host_.datacenter + "\"");
-    if (state.servers.empty() ||
-        !state.shared->gossip.allows(model::feature_id::enrollment))
-      return fail(errc::unavailable, "the enrollment feature is not enabled "
-                                     "yet (see 'praetor operator features')");
+    if (state.servers.empty())
+      return fail(errc::unavailable, "this server knows no members yet");
     auto member = state.members.find(model::fold(host_.node));
     if (auto ok = check_name_is_free(
             current, request,

@@ -32,23 +32,8 @@ bool is_federated_with(const datacenter_router_state& state,
              : datacenter != state.datacenter;
 }
 
-// A failed server counts, because it can return.
-model::feature_set remote_features(const datacenter_router_state& state) {
-  model::feature_set known;
-  for (const auto& [name, server] : state.members)
-    if (server.status != gossip::member_status::left &&
-        is_federated_with(state, tag(server, "dc")))
-      for (std::size_t i = 0; i < gossip::features.size(); ++i)
-        if (tag(server, gossip::features[i].tag).empty())
-          known.blocked |=
-              model::feature_set::bit(static_cast<model::feature_id>(i));
-  return known;
-}
-
 void tell_ways(datacenter_router_ptr self) {
   auto& state = self->state;
-  // The feature gate covers the servers of this datacenter.
-  state.readers->gossip.set_wan_features(remote_features(state));
   std::map<std::string, server_list> found;
   for (auto& [dc, way] : state.ways)
     found[dc]; // also those that have lost their last server

@@ -302,6 +302,14 @@ void review_servers(member_reconciler_ptr self) {
   });
 }
 
+void follow_server_acls(member_reconciler_state& state) {
+  state.readers->gossip.set_servers_have_acls(
+      std::ranges::any_of(state.server_members, [](const auto& server) {
+        return server.second.status != member_status::left &&
+               tag(server.second, "acls") == "1";
+      }));
+}
+
 void on_news(member_reconciler_ptr self, const pool_event& news) {
   auto* heard = std::get_if<gossip::member_change>(&news.what);
   if (!heard)
@@ -340,7 +348,7 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
     state.dirty.insert(one.name);
   }
   if (!state.raft)
-    follow_token_mode(state);
+    follow_server_acls(state);
   else if (state.prober && heard->what == gossip::change::joined)
     tell_own(self);
   tell_servers(self);
@@ -361,7 +369,6 @@ void on_leadership(member_reconciler_ptr self, bool leads) {
   review_servers(self);
   if (leads)
     reconcile_all(self);
-  follow_token_mode(state);
 }
 
 void join(member_reconciler_ptr self) {
@@ -411,8 +418,7 @@ void rejoin(member_reconciler_ptr self) {
 void tell_own(member_reconciler_ptr self) {
   auto& state = self->state;
   std::map<std::string, std::string> now = {
-      {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""},
-      {gossip::agent_tokens_tag, to_text(state.agent_tokens)}};
+      {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""}};
   gossip::add_feature_tags(now, state.upgrades);
   add_generation_tag(state, now);
   if (!state.members.contains(state.node_name) || state.told == now)
@@ -444,7 +450,6 @@ void tick(member_reconciler_ptr self) {
     return;
   }
   follow_upgrade(self);
-  follow_token_mode(state);
   tell_own(self);
   review_servers(self);
   if (state.leads && state.time->now() >= state.reconcile_due)
@@ -468,7 +473,6 @@ member_reconciler(member_reconciler_ptr self,
   static_cast<member_reconciler_parts&>(state) = std::move(*parts);
   PRAETOR_ASSERT(state.time && state.readers && state.cluster);
   gossip::add_feature_tags(state.told, state.upgrades);
-  state.told[gossip::agent_tokens_tag] = to_text(state.agent_tokens);
   state.members_due = state.time->now() + member_return_time_max;
   self->send(self, at::tick::value);
   if (state.prober) {

@@ -6,7 +6,6 @@
 #include "actors/messages/certificate_interfaces.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
-#include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/features.hpp"
 #include "protocol/raft/autopilot.hpp"
 #include "protocol/raft/generation.hpp"
@@ -80,10 +79,7 @@ struct member_reconciler_parts {
   std::function<void(const gossip::feature&, std::int64_t)> save_since =
       [](const gossip::feature&, std::int64_t) {};
   std::function<std::uint64_t()> wall_ms = wall_now_ms;
-  bool has_acls = false;
   bool is_enrolled = false;
-  gossip::token_mode agent_tokens = gossip::token_mode::required;
-  std::function<status(gossip::token_mode)> save_agent_tokens;
 };
 
 /// What a server has said of its log over the server link.
@@ -161,13 +157,8 @@ void review_pruned_servers(member_reconciler_state& state);
 
 // -- upgrade.cpp
 
-/// Publishes whether what servers of the first release cannot read may be used.
+/// Publishes which feature gates are open.
 void follow_upgrade(member_reconciler_ptr self);
-
-// -- token_switch.cpp
-
-/// Publishes whether agents must send tokens; on a server, also decides it.
-void follow_token_mode(member_reconciler_state& state);
 
 // -- unlisted_nodes.cpp
 

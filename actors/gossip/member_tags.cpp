@@ -1,6 +1,7 @@
 #include "actors/gossip/member_tags.hpp"
 
 #include "actors/config/node_settings.hpp"
+#include "protocol/base/releases.hpp"
 
 #include <charconv>
 #include <cstdlib>
@@ -27,10 +28,6 @@ int server_port(const gossip::member& one) {
   return std::atoi(tag(one, "port").c_str());
 }
 
-gossip::token_mode token_mode_of(const gossip::member& member) {
-  return gossip::token_mode_of(tag(member, gossip::agent_tokens_tag));
-}
-
 server_record record_of(const gossip::member& one) {
   constexpr int hexadecimal = 16;
   server_record made;
@@ -40,8 +37,7 @@ server_record record_of(const gossip::member& one) {
   made.address = host_and_port(one.at.host, server_port(one));
   made.lan_address = host_and_port(one.at.host, one.at.port);
   made.expect = std::strtoull(tag(one, "expect").c_str(), nullptr, 10);
-  made.takes_agent_tokens =
-      token_mode_of(one) != gossip::token_mode::unsupported;
+  made.claims_unsupported_release = is_unsupported_release(tag(one, "praetor"));
   const auto key = tag(one, generation_tag);
   std::from_chars(key.data(), key.data() + key.size(), made.generation_key,
                   hexadecimal);

@@ -3,7 +3,6 @@
 // Reads the tags that members publish: role, datacenter, ports.
 
 #include "actors/messages/server_list.hpp"
-#include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/member.hpp"
 
 namespace praetor::actors {
@@ -22,7 +21,6 @@ bool is_unconfirmed_server(const gossip::member& member);
 bool is_server_of(const gossip::member& one, const std::string& datacenter);
 int server_port(const gossip::member& one);
 /// A server's id and name, and its addresses for servers and for members.
-gossip::token_mode token_mode_of(const gossip::member& member);
 server_record record_of(const gossip::member& one);
 
 } // namespace praetor::actors

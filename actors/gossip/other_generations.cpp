@@ -13,6 +13,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/server/server.hpp"
 #include "protocol/agent/cluster_choice.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 
@@ -315,7 +316,7 @@ void add_generation_tag(const member_reconciler_state& state,
   if (own == state.members.end() ||
       (key == 0 && tag(own->second, generation_tag).empty()))
     return;
-  changes[generation_tag] = key == 0 ? "" : model::format_identifier(key);
+  changes[generation_tag] = key == 0 ? "" : number_to_hex(key);
   // Feature gates depend on the other tags.
   if (gossip::pack_tags(gossip::merge_tags(own->second.tags, changes)).size() >
       gossip::tags_bytes_max)

@@ -13,7 +13,6 @@
 #include "actors/gossip/federation/tunnel.hpp"
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/gossip/member_tags.hpp"
-#include "actors/gossip/token_mode_file.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "http/json/read.hpp"
 #include "http/pki/host_certificates.hpp"
@@ -179,8 +178,8 @@ void save_since(const std::string& folder, const gossip::feature& feature,
     log::warn("agent: failed to save the upgrade time: {}", ok.failure().text);
 }
 
-// Since when this server knows what earlier releases lack. The first run on the
-// data of such a release begins the time in which it may be taken back.
+// Since when this server has the feature. Its first run on data without the
+// feature begins the time for a rollback.
 std::int64_t find_since(const agent_config& config,
                         const gossip::feature& feature, bool has_history) {
   if (config.dev_mode || !config.server)
@@ -196,6 +195,17 @@ std::int64_t find_since(const agent_config& config,
   auto since = has_history ? now : gossip::known_ever;
   save_since(folder, feature, since);
   return since;
+}
+
+// A new server may join a cluster of 0.6.0, and be rolled back with it. Without
+// its file, that release would also trust agents that send no token.
+void save_retired_features(const std::string& folder) {
+  for (const auto& feature : gossip::retired_features)
+    save_since(folder, feature, gossip::known_ever);
+  storage::posix_disk disk;
+  if (auto ok = storage::replace_file(disk, folder, "agent_tokens", "required");
+      !ok)
+    log::warn("agent: failed to prepare a rollback: {}", ok.failure().text);
 }
 
 server_roles make_server_roles(const agent_config& config,
@@ -221,14 +231,17 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
                        {"vsn", "2"},
                        {"vsn_max", "3"},
                        {"vsn_min", "2"}};
-  tags[gossip::agent_tokens_tag] = to_text(
-      config.server ? gossip::token_mode::required : gossip::token_mode::sent);
+  // Without this tag, a client agent of 0.6.0 sends a server no token, and a
+  // server of 0.6.0 may not begin to require them.
+  tags["agent_tokens"] = config.server ? "required" : "sent";
   if (config.advertise_reconnect_timeout > span{})
     tags["rc_tm"] = format_duration(config.advertise_reconnect_timeout);
   if (!config.server)
     return tags;
   tags["ft_fs"] = "1"; // answers about the states of federated datacenters
   gossip::add_feature_tags(tags, {});
+  for (const auto& feature : gossip::retired_features)
+    tags[feature.tag] = gossip::encode_since(gossip::known_ever);
   auto ports = lan_ports(config);
   tags["port"] = std::to_string(ports.server);
   tags["raft_vsn"] = "3";
@@ -266,7 +279,7 @@ gossip::identity make_wan_identity(const agent_config& config,
   auto self = make_identity(config, id);
   self.tags.erase("wan_join_port");
   self.tags.erase(storage::peering_address_tag);
-  self.tags.erase(gossip::agent_tokens_tag);
+  self.tags.erase("agent_tokens");
   self.name += "." + config.datacenter;
   auto ports = wan_ports(config);
   self.at = {config.addresses.advertise_wan,
@@ -292,6 +305,8 @@ status gossip_service::open(io::loop& on, const agent_config& config,
   for (std::size_t i = 0; i < upgrades_.size(); ++i)
     upgrades_[i] = gossip::feature_watch(
         find_since(config, gossip::features[i], has_history));
+  if (config.server && !config.dev_mode && !has_history)
+    save_retired_features(config.data_dir + "/serf");
   auto self = make_identity(config, id);
   chosen.has_join_addresses = joins_other_hosts(config, self.at.host);
   self.tags[health::reports_tag] = "1";
@@ -305,13 +320,6 @@ status gossip_service::open(io::loop& on, const agent_config& config,
       if (identity->host.forget_after != span{})
         self.tags["ephemeral"] = "1";
     }
-  if (config.server && !config.dev_mode) {
-    auto mode = load_token_mode(config.data_dir, has_history);
-    if (!mode)
-      return mode.failure();
-    agent_tokens_ = *mode;
-    self.tags[gossip::agent_tokens_tag] = to_text(*mode);
-  }
   auto lan = open_pool(on, config, lan_pool, std::move(chosen), std::move(self),
                        {or_else(own.serf_lan_bind, own.bind),
                         config.ports.serf_lan, log_name, "local.keyring"});
@@ -427,13 +435,13 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   if (!config.dev_mode)
     parts->save_since = std::bind_front(save_since, config.data_dir + "/serf");
   parts->is_enrolled = config.tls.enrollment.is_applied;
-  parts->has_acls = config.acl.enabled;
-  parts->agent_tokens = agent_tokens_;
-  parts->save_agent_tokens = std::bind_front(save_token_mode, config.data_dir);
-  core.readers->gossip.set_enforces_agent_tokens(
-      config.server && config.acl.enabled &&
-      agent_tokens_ != gossip::token_mode::optional);
+  core.readers->gossip.set_servers_have_acls(config.server &&
+                                             config.acl.enabled);
   // Until the members are known.
+  core.readers->gossip.set_is_upgraded(
+      std::ranges::any_of(upgrades_, [](const auto& watch) {
+        return watch.since() > gossip::known_ever;
+      }));
   for (std::size_t i = 0; i < upgrades_.size(); ++i)
     core.readers->gossip.set_allowed(static_cast<gossip::feature_id>(i),
                                      !has_history && upgrades_[i].since() ==

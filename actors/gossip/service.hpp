@@ -63,7 +63,6 @@ private:
   std::shared_ptr<member_file> wan_file_;
   std::vector<std::string> saved_servers_; // of an enrolled client agent
   gossip::feature_watches upgrades_;
-  gossip::token_mode agent_tokens_ = gossip::token_mode::required;
 };
 
 /// The tags that this node publishes.

@@ -25,8 +25,8 @@ bool is_unenrolled(const member_reconciler_state& state,
     return false;
   auto newest = state.readers->state.newest();
   auto id = tag(member, "id");
-  // An agent that is configured by hand, or runs an older release, has no
-  // proof. It registers its own node, which needs a certificate and a token.
+  // An agent that is configured by hand has no proof. It registers its own
+  // node, which needs a certificate and a token.
   if (auto node = newest->catalog.node(member.name);
       node && !id.empty() && node->id == id && node->address == member.at.host)
     return false;

@@ -4,8 +4,6 @@
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/member_tags.hpp"
 
-#include <algorithm>
-
 namespace praetor::actors {
 namespace {
 
@@ -28,8 +26,7 @@ void follow_upgrade(member_reconciler_ptr self) {
   auto raft = state.readers->raft.current_leadership();
   // A client agent or a new server has only gossip. It must not start the
   // waiting period, which would then apply to the whole cluster.
-  const bool knows_raft = std::ranges::any_of(
-      raft->servers, [](const auto& entry) { return entry.second.is_in_raft; });
+  const bool knows_raft = state.readers->raft.generation().has_value();
   // A server that failed may come back as it was.
   for (auto& [name, one] : state.server_members)
     if (one.status != gossip::member_status::left &&
@@ -39,6 +36,7 @@ void follow_upgrade(member_reconciler_ptr self) {
   bool has_way_back =
       !newest->autopilot || !newest->autopilot->disable_upgrade_migration;
   auto now = static_cast<std::int64_t>(state.wall_ms() / 1000);
+  bool is_upgraded = false;
   for (std::size_t i = 0; i < gossip::features.size(); ++i) {
     const auto& feature = gossip::features[i];
     auto& watch = state.upgrades[i];
@@ -47,17 +45,12 @@ void follow_upgrade(member_reconciler_ptr self) {
       state.save_since(feature, watch.since());
     // This server's own tag reaches the member list later.
     servers[state.node_name][feature.tag] = gossip::encode_since(watch.since());
-    // An enrolled cluster has no way back, and must not depend on a clock.
-    const auto id = static_cast<gossip::feature_id>(i);
-    const bool is_in_use =
-        id == gossip::feature_id::enrollment && newest->enrollment;
     const auto use = use_of(feature, servers, has_way_back);
-    if (id == gossip::feature_id::local_logins)
-      state.readers->gossip.set_predates_local_logins(use.from >
-                                                      gossip::known_ever);
-    state.readers->gossip.set_allowed(id, is_in_use ? use.without.empty()
-                                                    : use.is_on(now));
+    is_upgraded |= !use.without.empty() || use.from > gossip::known_ever;
+    state.readers->gossip.set_allowed(static_cast<gossip::feature_id>(i),
+                                      use.is_on(now));
   }
+  state.readers->gossip.set_is_upgraded(is_upgraded);
 }
 
 } // namespace praetor::actors

@@ -15,7 +15,6 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "protocol/base/errors.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
@@ -45,14 +44,6 @@ constexpr record_kind kinds[] = {
     {"/v1/acl/tokens?datacenters", "/v1/acl/token/", "AccessorID", "acl-tokens",
      "replication-acl-tokens", 64}};
 
-constexpr job_kind skipped_acls_job{
-    .name = "replication-acl-upgrade",
-    .problem = "Failed to replicate some ACL records",
-    .advice = "Upgrade the servers of this datacenter. To see what is missing, "
-              "run: praetor operator features",
-    .expiry = std::chrono::seconds(10),
-    .is_leader_only = true};
-
 // -- what differs ------------------------------------------------------------
 
 std::string known_hash(const storage::acl_table& ours, std::size_t which,
@@ -63,11 +54,6 @@ std::string known_hash(const storage::acl_table& ours, std::size_t which,
   return which == policies ? hash_of(ours.policy(id))
          : which == roles  ? hash_of(ours.role(id))
                            : hash_of(ours.token(id));
-}
-
-bool is_local_replica(const storage::acl_table& ours, const std::string& id) {
-  auto token = ours.token(id);
-  return token && token->local && !is_own_token(*token);
 }
 
 // Replicas of records that the primary no longer has.
@@ -144,52 +130,14 @@ void begin_replication(acl_copier_ptr self, std::size_t which) {
   ask_list(self, which);
 }
 
-bool allows_current_acls(const acl_copier_state& state) {
-  return state.readers->gossip.allows(gossip::feature_id::current_api);
-}
-
-// While the gate is closed, a record is copied without its templated policies.
-// Skipping it instead would preserve permissions that the primary has revoked.
-result<proposal> admit_copy(acl_copier_state& state, std::size_t which,
-                            model::acl_change& change) {
-  bool is_open = allows_current_acls(state);
-  auto* grants = grants_of(change);
-  if (!is_open && grants && !grants->templates.empty()) {
-    grants->templates.clear();
-    if (!std::exchange(state.copies[which].waits_for_gate, true))
-      log::warn("agent.server.replication.acl: templated policies are not "
-                "replicated until the feature current-api is enabled (see "
-                "'praetor operator features')");
-  }
-  return admit(change, command_origin::replication, *state.readers);
-}
-
 // Proposes them one after the other.
 void propose(acl_copier_ptr self, std::size_t which,
              std::shared_ptr<changes> all, std::size_t next,
              std::function<void()> done) {
   if (next == all->size())
     return done();
-  // Servers of the first release could not do the same: the lists are compared
-  // again until there is none.
-  const auto& gossip = self->state.readers->gossip;
-  auto& change = (*all)[next];
-  const bool skips_template =
-      writes_template(change) &&
-      !gossip.allows(model::feature_id::policy_templates);
-  if (skips_template ||
-      (gossip.has_older_servers() && model::is_of_later_release(change))) {
-    self->state.copies[which].index = 0;
-    self->state.readers->jobs.fail(
-        skipped_acls_job, "they need a feature that is not enabled here yet");
-    const auto* put = std::get_if<model::acl_policy_put>(&change.what);
-    if (!skips_template || !put->must_exist)
-      return propose(self, which, all, next + 1, done);
-    // Without the outdated template, the primary resolves its tokens.
-    change = {model::acl_remove{
-        model::acl_remove::kind::policy, put->policy.id, {}, 0}};
-  }
-  auto write = admit_copy(self->state, which, change);
+  auto write =
+      admit((*all)[next], command_origin::replication, *self->state.readers);
   if (!write) {
     note_failure(self, which, write.failure());
     return done();
@@ -297,13 +245,6 @@ void on_list(acl_copier_ptr self, std::size_t which,
                        : value.failure());
     return finish(self, which);
   }
-  if (which == tokens) {
-    const bool is_upgraded =
-        !value->get_array().empty() &&
-        http::member_of(value->get_array().front(), "Datacenter").is_string();
-    if (std::exchange(state.is_primary_upgraded, is_upgraded) != is_upgraded)
-      copy.watch->forget_index();
-  }
   if (copy.watch->blocks() && copy.watch->index() == given.index)
     return pause(self, which, copy.watch->on_success(given.index));
   copy.index = given.index;
@@ -311,14 +252,8 @@ void on_list(acl_copier_ptr self, std::size_t which,
   std::set<std::string> theirs;
   for (auto& each : value->get_array()) {
     auto* one = each.if_object();
-    // After a rollback, nothing would delete the replica of a local token. A
-    // primary that is rolled back no longer names a token's datacenter.
     const bool is_valid_here =
-        state.has_local_logins &&
-        (state.is_primary_upgraded
-             ? http::text_of(each, "Datacenter") == state.datacenter
-             : is_local_replica(newest->acl,
-                                http::text_of(each, "AccessorID")));
+        http::text_of(each, "Datacenter") == state.datacenter;
     if (!one || (http::truth_of(each, "Local") && !is_valid_here))
       continue;
     auto id = http::text_at(*one, kinds[which].id);
@@ -339,9 +274,6 @@ void ask_list(acl_copier_ptr self, std::size_t which) {
   auto& copy = self->state.copies[which];
   copy.wanted.clear();
   copy.is_first_batch = true;
-  if (allows_current_acls(self->state) &&
-      std::exchange(copy.waits_for_gate, false))
-    copy.watch->forget_index();
   ask_primary(self, copy.watch->target(kinds[which].list),
               std::bind_front(on_list, self, which));
 }
@@ -352,16 +284,12 @@ void check_token_later(acl_copier_ptr self) {
   state.time->remind(self, acl_copy_pause, at::tick::value, state.token_ticket);
 }
 
-bool allows_local_logins(const acl_copier_state& state) {
-  return state.readers->gossip.allows(gossip::feature_id::local_logins);
-}
-
 // Replication waits for the first attempt, because only an empty ACL table
 // shows that the datacenter is new.
 void claim_logins(acl_copier_ptr self) {
   auto& state = self->state;
   auto newest = state.readers->state.newest();
-  if (!state.has_local_logins || newest->acl.owns_logins()) {
+  if (newest->acl.owns_logins()) {
     state.readers->jobs.forget(login_inheritance_job);
     return begin_replication(self, policies);
   }
@@ -392,18 +320,15 @@ void lead(acl_copier_ptr self, bool leads) {
   log::info("agent.server.replication.acl: started ACL replication: from={}",
             state.primary);
   state.token = replication_secret(*state.tokens->now());
-  state.has_local_logins = allows_local_logins(state);
-  state.is_moving_logins = state.is_primary_upgraded = false;
+  state.is_moving_logins = false;
   check_token_later(self);
   claim_logins(self);
 }
 
-// A blocking query from before a change of the token or the gate could wait for
-// minutes.
+// A blocking query from before a change of the token could wait for minutes.
 void review_replication(acl_copier_ptr self) {
   const auto& state = self->state;
-  if (state.token == replication_secret(*state.tokens->now()) &&
-      state.has_local_logins == allows_local_logins(state)) {
+  if (state.token == replication_secret(*state.tokens->now())) {
     claim_logins(self);
     return check_token_later(self);
   }
@@ -425,11 +350,10 @@ http::acl_replication describe(const acl_copier_state& state) {
   return out;
 }
 
-// Between servers, the error message travels as a second line of `source`, once
-// all of them know to split it off.
+// Between servers, the error message travels as a second line of `source`.
 http::acl_replication report_for_follower(const acl_copier_state& state) {
   auto report = describe(state);
-  if (allows_current_acls(state) && !report.last_error_message.empty())
+  if (!report.last_error_message.empty())
     report.source += '\n' + report.last_error_message;
   return report;
 }

@@ -50,14 +50,11 @@ struct acl_copier_state : acl_copier_parts {
     std::deque<std::string> wanted;  // ids of records that differ
     std::deque<http::api_response> fetched; // records to be stored, in order
     bool is_first_batch = true;
-    bool has_finished = false;   // at least once, even with a failure
-    status outcome;              // of the copy of that list
-    bool waits_for_gate = false; // a record was copied without its templates
+    bool has_finished = false; // at least once, even with a failure
+    status outcome;            // of the copy of that list
   };
   std::array<copy, 3> copies;
   bool leads = false;
-  bool has_local_logins = false;    // the feature gate, as of this round
-  bool is_primary_upgraded = false; // it names the datacenters of its tokens
   bool is_moving_logins = false;
   std::uint64_t round = 0; // changes with leadership: older answers are void
   std::uint64_t last_ticket = 0;

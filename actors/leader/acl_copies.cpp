@@ -5,7 +5,7 @@
 #include "http/json/read.hpp"
 #include "http/records/acl/decode_acl.hpp"
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/acl_markers.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/acl/permitted.hpp"
 

@@ -23,7 +23,8 @@ bool has_begun(const acl_housekeeper_state& state,
           acl.token_of_secret(state.master_secret));
 }
 
-// `acl_begin` has to set the old description, as it does in earlier releases.
+// `acl_begin` cannot set this description, because stored logs must replay to
+// the same state.
 std::optional<model::acl_token_put>
 plan_management_description(const acl_housekeeper_state& state,
                             const storage::acl_table& acl) {
@@ -47,7 +48,6 @@ plan_open_discovery(const acl_housekeeper_state& state,
   constexpr const char* dns_template = "builtin/dns";
   auto token = acl.token(model::anonymous_token_id);
   if (!state.has_open_discovery || !token ||
-      !state.readers->gossip.allows(model::feature_id::current_api) ||
       std::ranges::count(token->grants.templates, dns_template,
                          &model::templated_policy::name) > 0)
     return std::nullopt;
@@ -97,8 +97,7 @@ void maintain_secondary(acl_housekeeper_ptr self, const storage::acl_table& acl,
   if (acl.owns_logins() && acl.has_expired(now))
     return propose(self, expire_tokens(now));
   // If replication is enabled later, this must not pass for a new datacenter.
-  if (!state.replicates && acl.login_home() == model::login_home::undecided &&
-      state.readers->gossip.allows(model::feature_id::local_logins))
+  if (!state.replicates && acl.login_home() == model::login_home::undecided)
     propose(self,
             model::login_home_set{model::login_home_set::kind::use_primary});
 }
@@ -124,17 +123,14 @@ void look(acl_housekeeper_ptr self) {
     log::info("agent.server: initializing acls");
     propose(self, model::acl_change{model::acl_begin{
                       state.master_secret, state.master_accessor, now}});
-  } else if (!newest->acl.policy(model::read_only_policy_id) &&
-             !state.readers->gossip.has_older_servers()) {
-    // Clusters that an earlier release began get it as well.
+  } else if (!newest->acl.policy(model::read_only_policy_id)) {
     propose(self,
             model::acl_change{model::put_policy(
                 *model::builtin_policy(model::read_only_policy_id), false)});
   } else if (newest->acl.has_expired(now)) {
     propose(self, expire_tokens(now));
   } else if (newest->enrollment &&
-             !newest->acl.policy(model::viewer_policy_id) &&
-             state.readers->gossip.allows(model::feature_id::viewer_policy)) {
+             !newest->acl.policy(model::viewer_policy_id)) {
     propose(self, model::acl_change{model::put_policy(
                       *model::builtin_policy(model::viewer_policy_id), false)});
   } else if (auto update = plan_open_discovery(state, newest->acl)) {
@@ -150,8 +146,8 @@ constexpr job_kind template_audit_job{
     .grace = {},
     .is_leader_only = true};
 
-// Templates from earlier releases, snapshots and replication were not checked
-// when they were written. Each call checks a bounded amount of new text.
+// Stored, restored and replicated templates may not have been checked when they
+// were written. Each call checks a bounded amount of new text.
 void audit_templates(acl_housekeeper_state& state) {
   auto newest = state.readers->state.newest();
   auto previous = std::exchange(state.audited, {});

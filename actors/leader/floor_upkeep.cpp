@@ -8,11 +8,6 @@ namespace {
 
 constexpr std::size_t decay_ticks = model::floor_decay_delay / tombstone_tick;
 
-bool can_shrink_floors(const session_expirer_state& state) {
-  return state.leads &&
-         state.readers->gossip.allows(model::feature_id::floor_decay);
-}
-
 // After a failure, the next tick or change tries again.
 void propose_shrinks(session_expirer_ptr self,
                      const std::vector<model::floor_shrink>& commands) {
@@ -41,7 +36,7 @@ void age_floors(session_expirer_ptr self, const storage::state& newest) {
   if (state.earlier_floors.size() > decay_ticks + 1)
     state.earlier_floors.pop_front();
   forget_replaced_instances(self);
-  if (can_shrink_floors(state) && indexes.size() > decay_ticks) {
+  if (state.leads && indexes.size() > decay_ticks) {
     auto commands = floors.decay(indexes[indexes.size() - 1 - decay_ticks]);
     // An instance that passes briefly in a total failure is no scale-down.
     std::erase_if(commands, [&](const model::floor_shrink& command) {
@@ -61,7 +56,7 @@ void age_floors(session_expirer_ptr self, const storage::state& newest) {
 
 void forget_replaced_instances(session_expirer_ptr self) {
   const auto& state = self->state;
-  if (!can_shrink_floors(state) || state.shrinks_in_flight > 0)
+  if (!state.leads || state.shrinks_in_flight > 0)
     return;
   static const storage::floor_table no_floors;
   auto newest = state.readers->state.newest();

@@ -105,16 +105,13 @@ void move_logins_home(acl_copier_ptr self, const primary_reader& read,
   const auto& state = self->state;
   auto newest = state.readers->state.newest();
   auto attempt = std::make_shared<login_inheritance>(self, read, done);
-  if (!state.readers->gossip.predates_local_logins() &&
+  // An upgraded datacenter may have used the primary without storing any ACLs.
+  if (!state.readers->gossip.is_upgraded() &&
       !newest->acl.may_need_primary_methods())
     return attempt->propose(model::login_home_set::kind::start);
   // Logins need the replicas of policies and roles, which precede the tokens.
   if (!state.copies.back().has_finished)
     return done({});
-  if (!state.is_primary_upgraded)
-    return done(
-        fail(errc::unavailable,
-             "no upgraded server of the primary has listed its tokens"));
   attempt->start();
 }
 

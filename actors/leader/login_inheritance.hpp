@@ -10,8 +10,7 @@ namespace praetor::actors {
 inline constexpr job_kind login_inheritance_job{
     .name = "replication-auth-methods",
     .problem = "Logins in this datacenter still depend on the primary",
-    .advice = "Upgrade the primary datacenter, and check that ACL replication "
-              "works.",
+    .advice = "Check that ACL replication works.",
     .is_leader_only = true};
 
 /// Sends a GET request to the primary datacenter.

@@ -377,16 +377,12 @@ void lead(session_expirer_ptr self, bool leads) {
   end_overdue(self);
 }
 
-// One step after the other, until no tombstone is as old as `ripe`. Servers of
-// earlier releases look at all tombstones for each step, so they get one.
+// One step after the other, until no tombstone is as old as `ripe`.
 void reap_upto(session_expirer_ptr self, modify_index ripe,
                modify_index reaped = 0) {
   auto& state = self->state;
-  auto most = state.readers->gossip.has_older_servers()
-                  ? std::numeric_limits<std::size_t>::max()
-                  : tombstones_per_step;
   auto newest = state.readers->state.newest();
-  auto upto = storage::next_reaping(*newest, ripe, most);
+  auto upto = storage::next_reaping(*newest, ripe, tombstones_per_step);
   auto on_reaped = [=, began = metrics_of(state).now()] {
     metrics_of(self->state).time_since("leader.reapTombstones", began);
     reap_upto(self, ripe, upto);

@@ -49,9 +49,8 @@ struct request_terms {
   /// The highest log index that the sender's responses have come from.
   std::optional<modify_index> min_index = {};
   bool wants_grant = false;
-  /// Servers of earlier releases pass unknown parts of a request on to the
-  /// leader or to another datacenter. So the remaining terms name their server,
-  /// and any other ignores them.
+  /// A server may pass a request on to the leader or to another datacenter. So
+  /// the remaining terms name their server, and any other ignores them.
   std::optional<server_tag> server = {};
   bool requires_current = false;
   std::uint64_t held_body = 0; // the `body_tag` of the sender's copy
@@ -66,7 +65,7 @@ struct reply_facts {
   /// The state of a read was not newer than this.
   std::optional<modify_index> state_index = {};
   std::optional<token_grant> grant = {};
-  /// Nor was it older than this. 0 from a server of an earlier release.
+  /// Nor was it older than this. 0: unknown.
   modify_index read_from = 0;
   /// The last change of the result, or the index of a write. 0: unknown.
   modify_index changed_at = 0;

@@ -42,33 +42,17 @@ public:
   bool allows(gossip::feature_id feature) const {
     return features().allows(feature);
   }
-  /// True if a server runs the first release, or may be downgraded to it.
-  bool has_older_servers() const {
-    return !allows(gossip::feature_id::later_records);
-  }
 
-  void set_predates_local_logins(bool predates) {
-    predates_local_logins_.store(predates);
-  }
-  /// True if this datacenter was upgraded from a release without that feature.
-  bool predates_local_logins() const { return predates_local_logins_.load(); }
+  void set_is_upgraded(bool is_upgraded) { is_upgraded_.store(is_upgraded); }
+  /// True unless all servers have begun their data with this release.
+  bool is_upgraded() const { return is_upgraded_.load(); }
 
-  void set_wan_features(model::feature_set features) {
-    wan_blocked_features_.store(features.blocked, std::memory_order_relaxed);
+  void set_servers_have_acls(bool have_acls) {
+    servers_have_acls_.store(have_acls, std::memory_order_relaxed);
   }
-  /// The features that the servers of all other datacenters know. They
-  /// replicate tokens, but ignore the templates that they do not know.
-  model::feature_set wan_features() const {
-    return {wan_blocked_features_.load(std::memory_order_relaxed)};
-  }
-
-  void set_enforces_agent_tokens(bool enforces) {
-    enforces_agent_tokens_.store(enforces, std::memory_order_relaxed);
-  }
-  /// True if the servers apply ACLs to the requests that agents send on their
-  /// own behalf (protocol/gossip/agent_tokens.hpp).
-  bool enforces_agent_tokens() const {
-    return enforces_agent_tokens_.load(std::memory_order_relaxed);
+  /// A client agent may have ACLs disabled although its servers enforce them.
+  bool servers_have_acls() const {
+    return servers_have_acls_.load(std::memory_order_relaxed);
   }
 
   /// The size of the LAN pool as of the last anti-entropy run.
@@ -82,9 +66,8 @@ private:
   shared_cell<std::vector<std::string>> datacenters_{
       std::make_shared<const std::vector<std::string>>()};
   std::atomic<unsigned> blocked_features_{0};
-  std::atomic<bool> enforces_agent_tokens_{false};
-  std::atomic<unsigned> wan_blocked_features_{0};
-  std::atomic<bool> predates_local_logins_{false};
+  std::atomic<bool> servers_have_acls_{false};
+  std::atomic<bool> is_upgraded_{false};
 };
 
 } // namespace praetor::actors

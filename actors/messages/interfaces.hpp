@@ -91,7 +91,7 @@ struct snapshot_request {
   term in_term;        // of the last entry applied to it
   std::string servers; // the cluster's members as of then
   /// Contains the change history instead of referring to history files, so that
-  /// other servers and earlier releases can read it.
+  /// other servers can read it.
   bool is_self_contained = true;
 };
 

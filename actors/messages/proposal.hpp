@@ -60,12 +60,14 @@ struct proposal {
   std::optional<storage::growth> growth = {};
   bool has_growing_output = false; // of a check
   bool is_forwarded = false;       // it has arrived from another node
+  /// Whether this server can decode the command, once that has been tried.
+  std::optional<status> decoding = {};
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, proposal& x) {
   auto& [data, needs_leader_check, followed, credentials, growth,
-         has_growing_output, is_forwarded] = x;
+         has_growing_output, is_forwarded, decoding] = x;
   if constexpr (Inspector::writes_state) {
     auto received = std::make_shared<std::string>();
     data.bytes_ = received;

@@ -18,8 +18,6 @@ using rpc_server_actor = caf::typed_actor<
     caf::replies_to<at::resolve, remote_question>::with<remote_packet>,
     /// The catalog's records of the node with this name, and the ACL token.
     caf::replies_to<at::sync, std::string, std::string>::with<node_slice>,
-    /// As earlier releases send it, without a token.
-    caf::replies_to<at::sync, std::string>::with<node_slice>,
     /// A command of anti-entropy or of remote execution.
     caf::replies_to<at::propose, proposal,
                     agent_credentials>::with<model::outcome>,

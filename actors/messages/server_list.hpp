@@ -32,9 +32,9 @@ struct server_record {
   /// Grows whenever the server changes its record, restarts included. The
   /// highest version wins.
   std::uint64_t version = 0;
-  /// Whether its release accepts tokens with an agent's own requests. Taken
-  /// from gossip, and not sent between servers.
-  bool takes_agent_tokens = false;
+  /// Whether its gossip tags name a release that cannot share a cluster with
+  /// this one. It is only a hint, and is not sent between servers.
+  bool claims_unsupported_release = false;
   /// The `generation_id::key` that its gossip tag claims, or 0. It is only a
   /// hint, and is not sent between servers either.
   std::uint64_t generation_key = 0;
@@ -44,7 +44,7 @@ struct server_record {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, server_record& x) {
   auto& [id, name, datacenter, address, lan_address, expect, has_history,
-         version, takes_agent_tokens, generation_key] = x;
+         version, claims_unsupported_release, generation_key] = x;
   return f(id, name, datacenter, address, lan_address, expect, has_history,
            version);
 }
@@ -55,12 +55,14 @@ struct server_list {
   /// The `generation_key` of each member whose role as a server is not
   /// confirmed. Only for a client agent, and not sent between nodes.
   std::vector<std::uint64_t> unconfirmed_keys = {};
+  /// The servers that have responded as such a release. Not sent either.
+  std::vector<node_id> unsupported = {};
   friend bool operator==(const server_list&, const server_list&) = default;
 };
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, server_list& x) {
-  auto& [servers, unconfirmed_keys] = x;
+  auto& [servers, unconfirmed_keys, unsupported] = x;
   return f(servers);
 }
 

@@ -314,13 +314,8 @@ result<model::migration_command>
 migration_operator::plan(const migration_order& order) const {
   const auto& action = order.action;
   auto newest = context_.shared->state.newest();
-  if (action.verb == verb::start) {
-    if (!context_.shared->gossip.allows(gossip::feature_id::current_api))
-      return fail(errc::conflict,
-                  "a migration needs the feature current-api, which is not "
-                  "enabled yet; see 'praetor operator features'");
+  if (action.verb == verb::start)
     return storage::plan_start(*newest, *action.consul, action.force);
-  }
   if (!newest->migration)
     return storage::no_migration();
   const auto& record = *newest->migration;

@@ -51,16 +51,15 @@ void plan_handshakes(io::link_settings& settings, bool is_server) {
 
 } // namespace
 
-cluster_client_actor::behavior_type
-peer_gate(peer_gate_ptr self, cluster_client_actor to, rpc_server_actor rpc) {
-  PRAETOR_ASSERT(to && rpc);
+cluster_client_actor::behavior_type peer_gate(peer_gate_ptr self,
+                                              cluster_client_actor to) {
+  PRAETOR_ASSERT(to);
   self->set_default_handler(caf::drop);
-  auto without_token = [=](const proposal& given) {
-    return self->delegate(rpc, at::propose::value, given, agent_credentials());
-  };
+  const model::outcome denied{.accepted = false,
+                              .failure = permission_denied()};
   return {
-      [=](at::propose, const proposal& given) { return without_token(given); },
-      [=](at::lock, const proposal& given) { return without_token(given); },
+      [=](at::propose, const proposal&) { return denied; },
+      [=](at::lock, const proposal&) { return denied; },
       [](at::renew, const session_id&) {
         return read_index_reply{permission_denied(), {}};
       },

@@ -31,10 +31,8 @@ struct peer_gate_state {
 using peer_gate_ptr = io::pinned_ptr<cluster_client_actor, peer_gate_state>;
 
 /// Stands before a server's leader client. Other nodes get the read index from
-/// it, which is public. The commands that agents of earlier releases send here,
-/// without a token, go to the `rpc_server` to be authorized. All else is
-/// denied.
-cluster_client_actor::behavior_type
-peer_gate(peer_gate_ptr self, cluster_client_actor to, rpc_server_actor rpc);
+/// it, which is public. All else is denied.
+cluster_client_actor::behavior_type peer_gate(peer_gate_ptr self,
+                                              cluster_client_actor to);
 
 } // namespace praetor::actors

@@ -268,8 +268,6 @@ static void add_last_run(const agent_config& config, model::kept_local& kept) {
   kept.has_run_recently = has_run_recently(config.data_dir, uptime,
                                            config.checks_policy.status_max_age);
   kept.has_rebooted = has_rebooted(config.data_dir, uptime);
-  if (!has_saved_results(config.data_dir))
-    kept.results.reset();
 }
 
 node::node(std::unique_ptr<parts> made) : parts_(std::move(made)) {}

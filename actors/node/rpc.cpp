@@ -123,7 +123,7 @@ void node_services::spawn_rpc_server(const node_environment& environment) {
   environment.carrier->offer(rpc_server_name,
                              caf::actor_cast<caf::actor>(rpc_server));
   auto gate = io::spawn_main(system, environment.core_loop.loop, peer_gate,
-                             core.cluster, rpc_server);
+                             core.cluster);
   environment.carrier->offer(cluster_client_name,
                              caf::actor_cast<caf::actor>(gate));
 }

@@ -5,7 +5,6 @@
 
 #include "actors/agent/local_store.hpp"
 #include "actors/backup/state_assessment.hpp"
-#include "actors/gossip/token_mode_file.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "actors/offline/new_server.hpp"
 #include "protocol/gossip/features.hpp"
@@ -115,7 +114,7 @@ status write_all(const migration& what, const consul_agent& agent,
     return ok;
   if (!server)
     return {};
-  // No earlier release has run here, so nothing new has to wait.
+  // There is no release to roll back to, so the feature gates are open.
   storage::posix_disk disk;
   for (const auto& feature : gossip::features)
     if (auto ok =
@@ -123,8 +122,6 @@ status write_all(const migration& what, const consul_agent& agent,
                                   gossip::encode_since(gossip::known_ever));
         !ok)
       return ok;
-  if (auto ok = save_token_mode(what.to, gossip::token_mode::required); !ok)
-    return ok;
   return write_server(
       {server->state.made, server->last, server->last_term, server->current},
       agent.node_id, what.to + "/raft");

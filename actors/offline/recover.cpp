@@ -10,6 +10,7 @@
 #include "actors/offline/survivor.hpp"
 #include "actors/raft/generation.hpp"
 #include "actors/raft/peers_file.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/cluster_identity.hpp"
 
@@ -40,7 +41,7 @@ struct step {
 };
 
 struct plan {
-  std::string nonce = model::format_identifier(random_seed());
+  std::string nonce = number_to_hex(random_seed());
   std::string text;
   std::vector<step> steps;      // none: nothing has to be done
   std::vector<node_id> servers; // for `name_servers`
@@ -55,7 +56,7 @@ std::string describe(const survivor& one) {
   auto out = one.directory + ":\n  server " + one.id +
              ", last entry: " + place_of(one) +
              "\n  state: " + contents_of(one.state) +
-             "\n  generation: " + model::format_identifier(one.generation) +
+             "\n  generation: " + number_to_hex(one.generation) +
              (one.is_superseded ? ", superseded by a recovery\n" : "\n");
   for (auto& why : one.damage)
     out += "  damaged: " + why + "\n";

@@ -179,7 +179,8 @@ result<survivor> peek_survivor(const std::string& directory) {
   if (!log)
     return log.failure();
   out.state = std::move(snapshot->state);
-  apply_log(out.state, *log, log->last_index());
+  if (auto ok = apply_log(out.state, *log, log->last_index()); !ok)
+    return named(directory, ok.failure());
   out.history_damage = *history_damage;
   if (saved)
     out.generation = saved->state.generation;

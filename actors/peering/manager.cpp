@@ -165,9 +165,6 @@ void peering_manager::store_observation(peer& remote,
 void peering_manager::write(peer& remote, const model::peering_change& change,
                             const write_handler& done) {
   PRAETOR_ASSERT(!remote.is_writing);
-  if (!shared_.gossip.allows(gossip::feature_id::current_api))
-    return done(fail(errc::unavailable,
-                     "a server runs a release without cluster peering"));
   remote.is_writing = true;
   remote.on_written = done;
   auto finish = [this, &remote](const status& written) {

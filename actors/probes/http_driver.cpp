@@ -13,9 +13,6 @@ namespace praetor::io {
 // need one each.
 constexpr std::size_t spare_handles_max = 64;
 
-// More than one agent has checks of. The rest is asked twice each time.
-constexpr std::size_t intricate_urls_max = 16'384;
-
 // Enough for a burst of logins. Checks leave no connection open.
 constexpr long idle_connections_max = 64;
 
@@ -297,12 +294,6 @@ void http_prober::driver::give_back(easy_handle used) {
     return;
   curl().easy_reset(used.get());
   spare_.push_back(std::move(used));
-}
-
-void http_prober::driver::note_intricate(const std::string& url) {
-  constexpr std::size_t url_bytes_max = 512;
-  if (intricate_.size() < intricate_urls_max && url.size() <= url_bytes_max)
-    intricate_.insert(url);
 }
 
 CURLMcode http_prober::driver::add(CURL* easy, http_transfer* transfer) {

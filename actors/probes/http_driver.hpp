@@ -142,12 +142,6 @@ public:
   void enlist(probe_run* run) { runs_.push_back(run); }
   void delist(probe_run* run) { std::erase(runs_, run); }
 
-  /// URLs whose answers took libcurl once are its own from then on.
-  void note_intricate(const std::string& url);
-  bool is_intricate(const std::string& url) const {
-    return intricate_.contains(url);
-  }
-
   /// The API version that Docker checks have negotiated, as a path prefix.
   std::optional<std::string> docker_version;
 
@@ -173,13 +167,8 @@ private:
   bool is_shut_ = false;
   std::vector<easy_handle> spare_;
   std::vector<probe_run*> runs_;
-  std::set<std::string> intricate_;
   /// Set until libuv has closed the timer.
   std::shared_ptr<driver> self_;
 };
-
-/// The request as it is, by libcurl.
-probe start_by_curl(std::shared_ptr<http_prober::driver> with,
-                    http_probe_options options, probe_callback done);
 
 } // namespace praetor::io

@@ -2,7 +2,7 @@
 
 #include "actors/net/http_proxy.hpp"
 #include "actors/probes/body_matcher.hpp"
-#include "actors/probes/get_probe.hpp"
+#include "actors/probes/http_driver.hpp"
 #include "http/pattern.hpp"
 
 #include <strings.h>
@@ -17,6 +17,10 @@ namespace {
 
 /// As many redirects as browsers of old followed; more are a loop.
 constexpr int redirects_max = 10;
+
+constexpr const char* no_headers_in_time =
+    "context deadline exceeded (Client.Timeout exceeded while awaiting "
+    "headers)";
 
 /// The longest status line that is repeated, in bytes: "404 Not Found".
 constexpr std::size_t status_line_max = 256;
@@ -150,7 +154,7 @@ protected:
     body_error_ = "timeout while reading it";
     if (has_headers_ && !options_.is_call)
       return answer();
-    fail(error_text(health::no_headers_in_time));
+    fail(error_text(no_headers_in_time));
   }
 
 private:
@@ -473,17 +477,8 @@ void http_prober::set_rules(probe_rules_ptr rules) {
 }
 
 probe http_prober::start(http_probe_options options, probe_callback done) {
-  if (!options.is_call && !driver_->is_intricate(options.url))
-    if (auto what = plain_get(options))
-      return start_get_probe(driver_, *std::move(what), std::move(options),
-                             std::move(done));
-  return start_by_curl(driver_, std::move(options), std::move(done));
-}
-
-probe start_by_curl(std::shared_ptr<http_prober::driver> with,
-                    http_probe_options options, probe_callback done) {
-  auto run = std::make_shared<http_run>(std::move(with), std::move(options),
-                                        std::move(done));
+  auto run =
+      std::make_shared<http_run>(driver_, std::move(options), std::move(done));
   run->start();
   return probe(std::move(run));
 }

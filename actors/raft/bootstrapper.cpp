@@ -1,7 +1,10 @@
 #include "actors/raft/bootstrapper.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/remote_interfaces.hpp"
+#include "actors/messages/status_request.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/base/releases.hpp"
 
 #include <algorithm>
 
@@ -11,11 +14,65 @@ namespace {
 // How often a server checks whether enough servers are there to bootstrap.
 constexpr span founding_tick = std::chrono::milliseconds(100);
 
+// How often the log repeats that a server's release is not supported.
+constexpr span unsupported_report_interval = std::chrono::seconds(30);
+
 server_list everyone(const bootstrapper_state& state) {
   server_list made;
   for (auto& [id, one] : state.known)
     made.servers.push_back(one);
+  for (auto& [id, check] : state.release_checks)
+    if (check.is_supported == false)
+      made.unsupported.push_back(id);
   return made;
+}
+
+void publish_servers(bootstrapper_ptr self) {
+  auto all = everyone(self->state);
+  self->send(self->state.raft, at::update::value, all);
+  self->send(self->state.cluster, at::update::value, all);
+}
+
+bool has_doubtful_release(const bootstrapper_state& state, const node_id& id) {
+  auto check = state.release_checks.find(id);
+  return check != state.release_checks.end() &&
+         check->second.is_supported != true;
+}
+
+void on_release(bootstrapper_ptr self, const node_id& id,
+                const std::string& address, bool is_supported) {
+  auto& state = self->state;
+  auto check = state.release_checks.find(id);
+  if (check == state.release_checks.end())
+    return;
+  check->second = {is_supported,
+                   state.time->now() + unsupported_report_interval};
+  publish_servers(self);
+  if (!is_supported)
+    log::error("agent.server: waiting for an upgrade of the server at {0}, "
+               "which runs a release older than {1} and cannot share a Raft "
+               "log with this one. Upgrade all servers to {1} first, or stop "
+               "all servers and start them with this release",
+               address, oldest_supported_release);
+}
+
+// Anybody with the gossip key can forge a tag, so the server itself is asked.
+void check_release(bootstrapper_ptr self, const node_id& id,
+                   const std::string& address) {
+  auto& state = self->state;
+  auto& check = state.release_checks.at(id);
+  if (state.time->now() < check.due)
+    return;
+  check.due = state.time->now() + server_list_exchange;
+  auto there = caf::actor_cast<rpc_server_actor>(
+      state.carrier->reach(address, rpc_server_name, io::priority::control));
+  request(self, there, at::call::value, make_status_probe())
+      .then(
+          [=](const remote_reply& reply) {
+            if (reply.failure.code == errc::ok && reply.status == 200)
+              on_release(self, id, address, is_from_supported_release(reply));
+          },
+          [](caf::error&) {}); // the next check is due soon
 }
 
 void learn(bootstrapper_ptr self, const server_list& heard);
@@ -43,7 +100,8 @@ bool is_newer(const bootstrapper_state& state, const server_record& one) {
 bool is_welcome(const bootstrapper_state& state, const server_record& one) {
   if (one.id.empty() || one.id == state.own.id || one.address.empty())
     return false;
-  if (state.seen && !state.seen->contains(one.id))
+  if ((state.seen && !state.seen->contains(one.id)) ||
+      has_doubtful_release(state, one.id))
     return false;
   // A copy of a server's data directory has its ID and a later version, but
   // must not take its place.
@@ -83,9 +141,7 @@ void learn(bootstrapper_ptr self, const server_list& heard) {
   }
   if (!changed)
     return;
-  auto all = everyone(state);
-  self->send(state.raft, at::update::value, all);
-  self->send(state.cluster, at::update::value, all);
+  publish_servers(self);
   for (auto& address : strangers)
     exchange_server_lists(self, address);
 }
@@ -98,7 +154,9 @@ void exchange_with_strangers(bootstrapper_ptr self) {
     return;
   for (auto& [id, address] : *state.seen) {
     auto found = state.known.find(id);
-    if (found == state.known.end() || found->second.address != address)
+    if (has_doubtful_release(state, id))
+      check_release(self, id, address);
+    else if (found == state.known.end() || found->second.address != address)
       exchange_server_lists(self, address);
   }
 }
@@ -107,12 +165,24 @@ void exchange_with_strangers(bootstrapper_ptr self) {
 void on_seen(bootstrapper_ptr self, const server_list& now) {
   auto& state = self->state;
   auto& seen = state.seen.emplace();
-  for (auto& one : now.servers)
+  const auto were_unsupported = everyone(state).unsupported;
+  // A verdict outlasts its server's absence, because Raft knows the address.
+  for (auto& one : now.servers) {
     seen.emplace(one.id, one.address);
+    if (one.claims_unsupported_release && one.id != state.own.id)
+      state.release_checks.try_emplace(one.id);
+    else
+      state.release_checks.erase(one.id);
+  }
+  std::erase_if(state.release_checks, [&](const auto& check) {
+    return !seen.contains(check.first) && check.second.is_supported != false;
+  });
   seen.erase(state.own.id);
   std::erase_if(state.known, [&](auto& each) {
     return each.first != state.own.id && !seen.contains(each.first);
   });
+  if (everyone(state).unsupported != were_unsupported)
+    publish_servers(self);
   exchange_with_strangers(self);
 }
 
@@ -140,6 +210,10 @@ void exchange_with_next(bootstrapper_ptr self, instant now) {
 // to a cluster already, if their `bootstrap_expect` differ, or if too few are
 // known. Servers without `bootstrap_expect` take part as well.
 std::vector<node_id> founders(const bootstrapper_state& state) {
+  // A server of an unsupported release may belong to a cluster too.
+  for (const auto& id : everyone(state).unsupported)
+    if (state.seen->contains(id))
+      return {};
   std::vector<node_id> found;
   std::uint64_t wanted = 0;
   for (auto& [id, one] : state.known) {

@@ -34,7 +34,8 @@ struct bootstrapper_parts {
 /// exactly one another, the one with the lowest id bootstraps the cluster,
 /// after all of them have promised to take part in no other. Gossip says which
 /// servers to contact, but each server itself says whether it belongs to a
-/// cluster already.
+/// cluster already. Raft exchanges no messages with a server that responds as
+/// an unsupported release.
 struct bootstrapper_state : bootstrapper_parts {
   bootstrapper_state() = default;
   static inline const char* name = "bootstrapper";
@@ -43,6 +44,12 @@ struct bootstrapper_state : bootstrapper_parts {
   /// Servers that gossip sees, with their addresses. Without gossip no server
   /// is ruled out.
   std::optional<std::map<node_id, std::string>> seen; // with its address
+  /// What the server link says about a release that gossip calls unsupported.
+  struct release_check {
+    std::optional<bool> is_supported; // nothing: no response yet
+    instant due{};
+  };
+  std::map<node_id, release_check> release_checks;
   instant exchange_due{};
   node_id asked_last;
   bool asks_for_promises = false;

@@ -53,7 +53,7 @@ void on_write_failure(leader_client_ptr self, const write_ptr& job,
 // Of a write whose trace another server may add to.
 std::optional<tracing::write_origin> origin_of(const leader_client_state& state,
                                                const proposal& given) {
-  if (!given.followed || state.readers->gossip.has_older_servers() ||
+  if (!given.followed ||
       state.readers->raft.current_leadership()->leader == state.self)
     return std::nullopt;
   return tracing::write_origin{given.followed->from,

@@ -72,10 +72,7 @@ void send_link_pings(link_tester_ptr self) {
     request(self, tester_of(state, peer, io::priority::bulk), at::probe::value,
             std::string(is_jumbo ? jumbo_ping_bytes : link_ping_bytes, ' '))
         .then([finish](const std::string&) { finish(true); },
-              [finish](caf::error& cause) {
-                // A server of an earlier release has received the whole ping.
-                finish(cause == caf::sec::remote_lookup_failed);
-              });
+              [finish](caf::error&) { finish(false); });
   }
 }
 

@@ -273,10 +273,16 @@ caf::typed_response_promise<read_index_reply> read(raft_peer_ptr self,
   return promise;
 }
 
+// Such a server would silently skip the entries that it cannot decode.
+bool is_unsupported(const raft_peer_state& state, const node_id& server) {
+  return std::ranges::count(state.unsupported_servers, server) > 0;
+}
+
 template <class Message>
 void on_message(raft_peer_ptr self, Message& message) {
   auto& state = self->state;
-  if (!state.core->admits(message.to, raft::take_generation(message.to)))
+  if (!state.core->admits(message.to, raft::take_generation(message.to)) ||
+      is_unsupported(state, message.from))
     return;
   auto now = state.time->now();
   if constexpr (std::is_same_v<Message, raft::append_entries>)
@@ -301,6 +307,7 @@ void on_server_list(raft_peer_ptr self, const server_list& known) {
   auto& state = self->state;
   if (!state.carrier)
     return;
+  state.unsupported_servers = known.unsupported;
   for (auto& one : known.servers) {
     if (one.id == state.core->chosen().self) {
       state.own_name = one.name;
@@ -356,7 +363,8 @@ void on_applied(raft_peer_ptr self, const applied& done, term reached,
 
 void deliver(raft_peer_ptr self, raft::message&& message) {
   auto found = self->state.neighbours.find(raft::recipient(message));
-  if (found == self->state.neighbours.end())
+  if (found == self->state.neighbours.end() ||
+      is_unsupported(self->state, found->first))
     return; // Raft takes any message for lost
   std::visit(
       [&](auto& one) {

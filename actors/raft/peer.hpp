@@ -152,6 +152,7 @@ struct raft_peer_state : raft_peer_parts {
   static inline const char* name = "raft_peer";
 
   std::map<node_id, raft_neighbour> neighbours;
+  std::vector<node_id> unsupported_servers;         // see `server_list`
   std::vector<leadership_listener_actor> listeners; // hear (lead, bool)
   bool flush_is_due = false;
   instant tick_due{};

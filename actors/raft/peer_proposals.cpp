@@ -66,6 +66,18 @@ status check_fence(raft_peer_state& state, const proposal& write) {
                             state.core->current_term().value);
 }
 
+// Another server may have encoded a command that would stop this one.
+bool needs_decoding(const raft_peer_state& state, const proposal& write) {
+  return write.is_forwarded && !write.decoding && state.core->is_leader();
+}
+
+status check_decoding(const raft_peer_state& state, const proposal& write) {
+  if (!needs_decoding(state, write))
+    return write.decoding.value_or(status());
+  const auto command = model::decode_logged(*write.data);
+  return command ? status() : command.failure();
+}
+
 void append(raft_peer_ptr self, const proposal& given,
             outcome_promise promise) {
   auto& state = self->state;
@@ -83,6 +95,8 @@ void append(raft_peer_ptr self, const proposal& given,
                                  std::to_string(apply_backlog_bytes_max >> 20) +
                                  " MiB of writes left to apply, which is the "
                                  "limit; try again later"));
+  if (auto ok = check_decoding(state, given); !ok)
+    return refuse(promise, ok.failure());
   if (auto ok = check_fence(state, given); !ok)
     return refuse(promise, ok.failure());
   auto fitted = given;
@@ -90,10 +104,9 @@ void append(raft_peer_ptr self, const proposal& given,
   if (!growth)
     return refuse(promise, growth.failure());
   const auto& bytes = fitted.data.shared();
-  bool has_journal = state.wall && !state.readers->gossip.has_older_servers();
   auto index =
-      state.core->propose(has_journal ? model::stamped(bytes, state.wall())
-                                      : model::unstamped(bytes));
+      state.core->propose(state.wall ? model::stamped(bytes, state.wall())
+                                     : model::unstamped(bytes));
   if (!index)
     return refuse(promise, index.failure());
   state.ledger.charge(*index, *growth);
@@ -147,7 +160,8 @@ void append_or_defer(raft_peer_ptr self, const proposal& given,
   const bool must_wait = state.core->is_transferring() || state.is_measuring ||
                          !state.deferred.empty();
   const bool is_slow =
-      model::is_slow_to_decode(*given.data) && needs_measuring(state, given);
+      model::is_slow_to_decode(*given.data) &&
+      (needs_decoding(state, given) || needs_measuring(state, given));
   if ((must_wait || is_slow) &&
       state.deferred.size() < deferred_proposals_max) {
     state.deferred.emplace_back(given, std::move(promise));

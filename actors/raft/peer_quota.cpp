@@ -15,7 +15,7 @@ namespace praetor::actors {
 namespace {
 
 constexpr span quota_interval = std::chrono::seconds(1);
-// Servers of earlier releases have no quota to report.
+// A server without a quota has no actor to report one.
 constexpr span quota_lookup_retry = std::chrono::seconds(30);
 
 constexpr const char* quota_advice =
@@ -208,7 +208,8 @@ proposal measure_growth(const shared_state& node, proposal write) {
   auto previous = std::exchange(write.growth, storage::growth{});
   write.has_growing_output = false;
   auto command = model::decode_logged(*write.data);
-  if (!command) // of a later release; the applier reports it
+  write.decoding = command ? status() : command.failure();
+  if (!command)
     return write;
   auto newest = node.state.newest();
   write.growth = storage::growth_of(*newest, command->what);

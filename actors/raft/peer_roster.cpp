@@ -49,8 +49,7 @@ bool note_roster(raft_peer_ptr self) {
     state.roster_noted = {}; // another leader may replace that entry
     state.roster_seen.reset();
   }
-  if (!state.leads || state.refused_save ||
-      state.readers->gossip.has_older_servers())
+  if (!state.leads || state.refused_save)
     return false;
   auto newest = state.readers->state.newest();
   auto& journal = newest->journal;

@@ -57,8 +57,7 @@ bool snapshot_is_due(const raft_peer_state& state) {
     return false;
   if (state.snapshot_unreadable)
     return state.time->now() >= state.snapshot_due;
-  // A restore is about to replace the state, or to be aborted. A leader of an
-  // earlier release never aborts one.
+  // A restore is about to replace the state, or to be aborted.
   if (state.restore.part_count > 0 &&
       state.time->now() < state.restore.stalled_at + restore_stall_max)
     return false;
@@ -234,10 +233,7 @@ void snapshot_if_due(raft_peer_ptr self) {
   state.snapshot_due = state.time->now() + state.rules.interval;
   state.bytes_since = 0;
   auto members = raft::encode(state.core->mark_at(at).members);
-  // A follower waits for it, or the server may be downgraded.
-  bool is_self_contained =
-      state.snapshot_unreadable ||
-      !state.readers->gossip.allows(gossip::feature_id::current_api);
+  const bool is_self_contained = state.snapshot_unreadable; // for a follower
   request(self, state.snapshots, at::snapshot::value,
           snapshot_request{std::move(newest), *in_term, std::move(members),
                            is_self_contained})

@@ -136,23 +136,29 @@ std::string format_peers(const std::vector<node_id>& servers,
   return out + "]\n";
 }
 
-void apply_log(storage::state& to, const raft::log& log, log_index upto) {
+status apply_log(storage::state& to, const raft::log& log, log_index upto) {
   for (auto i = log_index{to.applied}.next(); i <= upto; i = i.next()) {
     auto& one = log.at(i);
-    if (one.kind == raft::entry_kind::command)
-      if (auto command = model::decode_logged(one.bytes())) {
-        model::change_set changes;
+    if (one.kind == raft::entry_kind::command) {
+      model::change_set changes;
+      if (auto command = model::decode_logged(one.bytes()))
         (void)storage::apply(to, i.value, command->what, changes,
                              command->when);
-      }
+      else if (command.failure().code == errc::unsupported)
+        return fail(errc::unsupported,
+                    "Raft log entry " + std::to_string(i.value) +
+                        " is from a newer release; upgrade praetor first");
+    }
     to.applied = i.value;
   }
+  return {};
 }
 
 server_addresses find_servers(const storage::state& state,
                               const raft::log& log) {
   auto newest = state;
-  apply_log(newest, log, log.last_index());
+  // A server stops at an entry of a newer release when it starts.
+  (void)apply_log(newest, log, log.last_index());
   server_addresses found;
   for (auto& one : newest.catalog.instances(storage::server_service)) {
     auto entry = newest.catalog.entry_of(one);
@@ -188,7 +194,8 @@ status replace_members(const raft::configuration& members,
   auto upto = std::max(log.base_index(), log_index{1});
   auto in_term = *log.term_at(upto);
   auto next = *state;
-  apply_log(next, log, upto);
+  if (auto ok = apply_log(next, log, upto); !ok)
+    return ok;
   if (auto ok =
           storage::write_state(*files.disk, files.directory,
                                {upto, in_term, raft::encode(members)}, next);

@@ -45,7 +45,8 @@ std::string format_peers(const std::vector<node_id>& servers,
                          const std::string& nonce = {});
 
 /// Applies the entries after the state up to that one, committed or not.
-void apply_log(storage::state& to, const raft::log& log, log_index upto);
+/// Fails at an entry of a newer release.
+status apply_log(storage::state& to, const raft::log& log, log_index upto);
 
 /// The servers that the catalogue has after all entries of the log, committed
 /// or not.

@@ -8,6 +8,7 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/raft/generation.hpp"
 #include "actors/raft/peers_file.hpp"
+#include "protocol/base/uuid.hpp"
 #include "storage/disk/commit_file.hpp"
 #include "storage/disk/memory_disk.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -271,7 +272,7 @@ status take_peers(const agent_config& config, const node_id& self,
   log::warn("agent.raft: replaced the Raft configuration with raft/peers.json: "
             "voters={} non_voters={} generation={}",
             members->voters.size(), members->nonvoters.size(),
-            model::format_identifier(found.state.generation));
+            number_to_hex(found.state.generation));
   found.members = *std::move(members);
   return {};
 }

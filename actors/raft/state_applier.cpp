@@ -22,8 +22,8 @@ namespace {
 constexpr job_kind log_decoding_job{
     .name = "raft-apply",
     .problem = "A Raft log entry was skipped",
-    .advice =
-        "Check that this server does not run an older release than the others.",
+    .advice = "The entry is malformed. Check that all servers run the same "
+              "release, and repeat the write that failed.",
     .level = health::severity::error,
     .grace = {},
     .expiry = std::chrono::minutes(60)};
@@ -103,12 +103,10 @@ void on_shard_done(state_applier_ptr self, std::size_t shard,
   work(self);
 }
 
-// A failed shard has lost a part of the state, so nothing more may be applied.
+// Nothing more may be applied after a part of the state is lost or unknown.
 // Every promise gets the error: a dropped one would keep its sender waiting for
 // ever.
 void stop_on(state_applier_ptr self, const caf::error& why) {
-  log::critical("agent.store: failed to apply the Raft log: a KV shard has "
-                "stopped; no further entries are applied");
   for (auto& one : std::exchange(self->state.jobs, {})) {
     if (one.anew)
       one.adopted.deliver(why);
@@ -128,7 +126,12 @@ bool dispatch(state_applier_ptr self) {
     request(self, state.shards[i], at::apply::value,
             std::exchange(state.batches[i], {}))
         .then([=](const shard_done& part) { on_shard_done(self, i, part); },
-              [=](caf::error& why) { stop_on(self, why); });
+              [=](caf::error& why) {
+                log::critical("agent.store: failed to apply the Raft log: a KV "
+                              "shard has stopped; no further entries are "
+                              "applied");
+                stop_on(self, why);
+              });
   }
   return state.shards_busy > 0;
 }
@@ -204,7 +207,20 @@ wall_ns ttl_time_in(const model::command& command) {
   return std::get<model::session_renew>(command).asked_at;
 }
 
-// Applies one entry. False if the shards have to finish first.
+// Newer servers apply the entry, so skipping it would leave another state here.
+void stop_for_upgrade(state_applier_ptr self, log_index index,
+                      const error& cause) {
+  const auto text =
+      fmt::format("this server needs an upgrade: Raft log entry {} is from a "
+                  "newer release ({}). Install the release that the other "
+                  "servers run, and start it again; its data is unchanged",
+                  index.value, cause.text);
+  log::critical("agent.store: {}", text);
+  stop_on(self, caf::make_error(caf::sec::runtime_error, text));
+}
+
+// Applies one entry. False if the shards have to finish first, or if this actor
+// has stopped.
 bool step(state_applier_ptr self, apply_job& current,
           const raft::entry& entry) {
   if (entry.kind != raft::entry_kind::command) {
@@ -213,6 +229,11 @@ bool step(state_applier_ptr self, apply_job& current,
   }
   PRAETOR_ASSERT(entry.data);
   auto command = model::decode_logged(*entry.data, self->state.last_author);
+  if (!command && command.failure().code == errc::unsupported) {
+    if (!dispatch(self))
+      stop_for_upgrade(self, entry.index, command.failure());
+    return false;
+  }
   if (!command) {
     // All servers have the same committed bytes, so all of them skip it.
     log::error(

@@ -131,9 +131,7 @@ bool admit_owner_maintenance(const open_request& to,
 
 void ask_agent_with_rights(const open_request& to, const serving_parts& with,
                            http::agent_action&& asked) {
-  if (!with.access || admit_owner_maintenance(to, *with.access, asked) ||
-      (std::holds_alternative<http::agent::order_step>(asked.request) &&
-       is_trusted_agent(with, asked.token)))
+  if (!with.access || admit_owner_maintenance(to, *with.access, asked))
     return ask_agent(to, with, std::move(asked));
   auto kept = std::make_shared<http::agent_action>(std::move(asked));
   auto authorize = [=, &with] {

@@ -161,9 +161,7 @@ struct backup_call {
       std::vector<http::cloud::server_backups> listings;
       for (const auto& [name, response] : *responses)
         listings.push_back(
-            {name, response.status == 404
-                       ? fail(errc::unsupported, "it runs an older release")
-                       : response.decode(http::cloud::decode_backup_listing)});
+            {name, response.decode(http::cloud::decode_backup_listing)});
       return http::cloud::render_backup_list(listings, running);
     };
     for (const auto& server : servers) {

@@ -420,7 +420,7 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
 }
 
 // Clients then see the age of their result, and a lagging follower forwards
-// their next queries. Agents move theirs, unless they are of earlier releases.
+// their next queries. Agents move theirs.
 void expire_lagging_queries(blocking_queries_ptr self) {
   const auto& source = self->state.readers->source();
   const bool ends_all = source.is_lagging_follower() &&

@@ -45,10 +45,6 @@ void with_rights(const open_request& to, const serving_parts& with,
                  std::function<void(const model::rights&)> act,
                  bool allows_stale = false);
 
-/// Whether an agent's own request is executed without an ACL check. An upgraded
-/// cluster does so for those without a token, until all members send one.
-bool is_trusted_agent(const serving_parts& with, const std::string& token);
-
 /// In the primary datacenter: executes an ACL request of another one.
 void execute_for_secondary(const open_request& call, const serving_parts& with,
                            http::action&& action, const std::string& token);

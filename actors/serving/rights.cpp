@@ -146,12 +146,6 @@ bool has_lost_quorum(const serving_parts& with) {
          with.readers->source().can_serve_stale_reads();
 }
 
-bool is_trusted_agent(const serving_parts& with, const std::string& token) {
-  return !with.access ||
-         (token.empty() &&
-          !with.readers->source().gossip.enforces_agent_tokens());
-}
-
 model::author author_of(const open_request& to, const serving_parts& with,
                         const std::string& token) {
   auto by = to.requester();
@@ -166,8 +160,7 @@ model::author author_of(const open_request& to, const serving_parts& with,
     auto named = newest->acl.token(by.accessor);
     user = named ? named->user : "";
   }
-  if (!user.empty() && with.readers->source().gossip.features().allows(
-                           model::feature_id::single_sign_on))
+  if (!user.empty())
     by.user = std::move(user);
   return by;
 }

@@ -16,7 +16,6 @@
 #include "http/warning_header.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/errors.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/acl/session_owner.hpp"
 #include "protocol/model/command_traits.hpp"
@@ -28,7 +27,7 @@
 namespace praetor::actors {
 namespace {
 
-// Rules for logins by Kubernetes name what the first release does not know.
+// The marker of a binding rule depends on the type of its auth method.
 void mark(model::command& command, const storage::acl_table& acl) {
   auto* change = std::get_if<model::acl_change>(&command);
   auto* put = change ? std::get_if<model::acl_binding_rule_put>(&change->what)
@@ -203,27 +202,11 @@ result<proposal> admit_api_write(const open_request& to,
   if (auto* batch = std::get_if<model::transaction>(&write.command))
     if (auto ok = storage::bound_tree_reads(*newest, *batch, who.get()); !ok)
       return ok.failure();
-  if (auto* change = std::get_if<model::acl_change>(&write.command)) {
+  if (std::holds_alternative<model::acl_change>(write.command))
     storage::assign_datacenter(write.command, newest->acl, to.acl_datacenter());
-    const auto& gossip = with.readers->source().gossip;
-    if (auto ok = check_program_templates(*change, gossip.features(),
-                                          gossip.wan_features());
-        !ok)
-      return ok.failure();
-    // Updates remain possible, because they may revoke permissions.
-    if (writes_template(*change) &&
-        !gossip.wan_features().allows(model::feature_id::policy_templates) &&
-        !newest->acl.policy_named(
-            std::get<model::acl_policy_put>(change->what).policy.name))
-      return fail(
-          errc::unavailable,
-          "custom policy templates are not available until the servers of all "
-          "datacenters are upgraded (see 'praetor members -wan')");
-  }
   return admit(write.command, {command_origin::api, *newest,
                                with.readers->source().gossip.features(),
-                               stamp_of(to, with, write.token),
-                               with.node_context->datacenter});
+                               stamp_of(to, with, write.token)});
 }
 
 // A leader proposes to its own Raft peer. If that has just handed over, the
@@ -263,7 +246,7 @@ std::string warning_of(const serving_parts& with,
 
 model::stamp stamp_of(const open_request& to, const serving_parts& with,
                       const std::string& secret) {
-  if (!with.wall || with.readers->source().gossip.has_older_servers())
+  if (!with.wall)
     return {};
   return {with.wall(),
           std::make_shared<const model::author>(author_of(to, with, secret))};

@@ -130,10 +130,8 @@ void member::spawn_keeper(const member_parts& parts) {
   made->joins = spawn_bootstrapper(parts);
   made->readers = parts.core.readers;
   made->prober = prober_;
-  made->has_acls = parts.config.acl.enabled;
-  made->save_agent_tokens = [](gossip::token_mode) { return status(); };
-  made->readers->gossip.set_enforces_agent_tokens(parts.config.server &&
-                                                  made->has_acls);
+  made->readers->gossip.set_servers_have_acls(parts.config.server &&
+                                              parts.config.acl.enabled);
   made->time = parts.time;
   made->carrier = parts.carrier;
   watch_for_recovery(*made, parts.core, parts.config.data_dir,

@@ -19,14 +19,12 @@ public:
   answer_ref(caf::actor_config& config, std::shared_ptr<link_core> core,
              const std::shared_ptr<connection>& to, std::shared_ptr<outbox> box)
       : monitorable_actor(config), core_(std::move(core)), to_(to),
-        gauge_(to->gauge()), takes_parts_(to->peer_takes_parts()),
-        box_(std::move(box)) {}
+        gauge_(to->gauge()), box_(std::move(box)) {}
   const char* name() const override { return "answer_ref"; }
 
   bool queues(const remote_reply& head, std::size_t body_bytes) const {
-    if (body_bytes <= small_body_bytes_max)
-      return head.is_read && *gauge_ >= congested_bytes;
-    return takes_parts_ || body_bytes <= whole_body_bytes_max;
+    return body_bytes > small_body_bytes_max ||
+           (head.is_read && *gauge_ >= congested_bytes);
   }
 
   void enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) override {
@@ -71,7 +69,6 @@ private:
   std::shared_ptr<link_core> core_;
   std::weak_ptr<connection> to_;
   byte_gauge gauge_;
-  bool takes_parts_;
   std::shared_ptr<outbox> box_;
 };
 

@@ -236,7 +236,6 @@ public:
   bool was_rejected() const;
   bool is_dialled() const { return dialled_; }
   bool is_stranger() const { return kind_ == peer_kind::stranger; }
-  bool peer_takes_parts() const { return peer_takes_parts_; }
   priority by() const { return by_; }
   const std::string& peer() const { return peer_; }
   std::size_t pending() const { return pending_.size(); }
@@ -328,9 +327,8 @@ private:
   bool is_verified_ = false;    // the handshake checked certificates
   bool trusts_peer_ = false;    // and accepted the peer's
   bool must_reconnect_ = false; // on the server's request
-  bool peer_takes_parts_ = false;
-  bool sent_rest_ = false;  // as our latest frame
-  bool heard_rest_ = false; // as the peer's
+  bool sent_rest_ = false;      // as our latest frame
+  bool heard_rest_ = false;     // as the peer's
   bool greeted_ = false;
   bool closed_ = false;
   peer_kind kind_ = peer_kind::unknown; // by its certificate

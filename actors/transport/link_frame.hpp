@@ -14,9 +14,8 @@
 // u64 category | the error's context as such a message. No length is trusted:
 // each is checked before memory is reserved for it.
 //
-// If the connecting side has sent the ping `takes_parts`, a large body of a
-// `remote_reply` precedes its answer in frames of the kind `part`
-// (body_parts.hpp). An answer that reports a failure cancels them.
+// A large body of a `remote_reply` precedes its answer in frames of the kind
+// `part` (body_parts.hpp). An answer that reports a failure cancels them.
 
 #include "actors/transport/carrier.hpp"
 #include "protocol/base/ids.hpp"
@@ -82,13 +81,13 @@ enum class frame_kind : std::uint8_t {
 };
 inline constexpr std::uint8_t frame_kinds = 6;
 
-/// An unknown value counts as `keep_alive`, as all do in earlier releases.
+/// An unknown value counts as `keep_alive`.
 enum class ping_kind : std::uint8_t {
   keep_alive,
   echo_request,
   echo,
   reconnect,   // the server now requires TLS with a client certificate
-  takes_parts, // sent before the first request
+  takes_parts, // without it, a server of 0.6.0 sends no frames of that kind
   rest,        // no request is pending; see link_lifetime.cpp
 };
 

@@ -1,8 +1,8 @@
 // The pings and time limits of a `link` connection.
 //
 // Pings would be most of an idle agent's packets. So a client agent without
-// pending requests sends the ping `rest`, which a server repeats unless it is
-// of an earlier release. Both then send few pings until any other frame.
+// pending requests sends the ping `rest`, which a server repeats. Both then
+// send few pings until any other frame.
 
 #include "actors/net/socket_state.hpp"
 #include "actors/transport/link_connection.hpp"
@@ -68,8 +68,6 @@ void connection::on_ping(std::uint64_t kind) {
     set_tcp_timeout(round_trip());
   } else if (kind == static_cast<std::uint64_t>(ping_kind::reconnect)) {
     must_reconnect_ = true;
-  } else if (kind == static_cast<std::uint64_t>(ping_kind::takes_parts)) {
-    peer_takes_parts_ = true;
   } else if (heard_rest_ && !dialled_) {
     keep_alive(); // at once, so that it carries TCP's acknowledgement
   }

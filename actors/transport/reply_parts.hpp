@@ -3,8 +3,8 @@
 // Replies that are longer than a frame between nodes: whoever asked gets the
 // first part and fetches the rest piece by piece, so that other replies of the
 // same connection never wait for long. A request says that its sender can do
-// this; the first release could not. Only earlier releases and other carriers
-// need it, because `link` sends parts itself (reply_queue.hpp).
+// this. Only the carrier `basp` needs it, because `link` sends parts itself
+// (reply_queue.hpp).
 
 #include "actors/base/clock.hpp"
 #include "actors/messages/remote_interfaces.hpp"

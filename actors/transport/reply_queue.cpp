@@ -40,15 +40,6 @@ struct parted_body {
   memory_charge charge{client_memory(), memory_use::response};
 };
 
-namespace {
-
-caf::message whole_reply(remote_reply head, const std::string& body) {
-  head.body = body;
-  return caf::make_message(std::move(head));
-}
-
-} // namespace
-
 remote_reply evicted_reply(const remote_reply& head) {
   remote_reply error;
   error.failure =
@@ -65,7 +56,7 @@ void reply_queue::add(std::uint64_t id, remote_reply reply) {
   auto body = std::exchange(reply.queued_body, nullptr);
   const position place{reply.client, sent_bytes_ + body->size(), ++added_};
   auto& queued = replies_[place];
-  if (body->size() > small_body_bytes_max && socket_.peer_takes_parts()) {
+  if (body->size() > small_body_bytes_max) {
     auto& parts = core_.parted_bodies[body.get()];
     if (!parts)
       parts = std::make_shared<parted_body>(body, reply.client);
@@ -105,26 +96,22 @@ void reply_queue::send_next() {
     else if (reply.parts->parts[reply.next_part].is_ready)
       send_part(next);
     else
-      prepare(
-          next,
-          [parts = reply.parts, index = reply.next_part] {
-            parts->compress(index);
-          },
-          [this](iterator ready) { send_part(ready); });
+      compress_part_of(next);
   }
 }
 
-void reply_queue::prepare(iterator reply, std::function<void()> work,
-                          std::function<void(iterator)> send) {
+void reply_queue::compress_part_of(iterator reply) {
   awaits_worker_ = true;
-  core_.offload(std::move(work), [weak = weak_from_this(), place = reply->first,
-                                  send = std::move(send)] {
+  auto work = [parts = reply->second.parts, index = reply->second.next_part] {
+    parts->compress(index);
+  };
+  core_.offload(work, [weak = weak_from_this(), place = reply->first] {
     auto self = weak.lock();
     if (!self)
       return;
     self->awaits_worker_ = false;
     if (auto found = self->replies_.find(place); found != self->replies_.end())
-      send(found);
+      self->send_part(found);
     self->socket_.pause_replies();
   });
 }
@@ -132,23 +119,9 @@ void reply_queue::prepare(iterator reply, std::function<void()> work,
 void reply_queue::send_whole(iterator reply) {
   auto& next = reply->second;
   sent_bytes_ += next.body->size();
-  if (next.body->size() <= small_body_bytes_max) {
-    socket_.respond(next.id, whole_reply(std::move(next.head), *next.body));
-    return remove(reply);
-  }
-  // The peer is of an earlier release.
-  auto encoded = std::make_shared<outgoing>();
-  prepare(
-      reply,
-      [encoded, system = &core_.system, id = next.id, head = next.head,
-       body = next.body] {
-        append_answer(*system, encoded->frame, id, whole_reply(head, *body));
-      },
-      [this, encoded](iterator ready) {
-        *socket_.gauge() += encoded->frame.size();
-        socket_.send(std::move(*encoded));
-        remove(ready);
-      });
+  next.head.body = *next.body;
+  socket_.respond(next.id, caf::make_message(std::move(next.head)));
+  remove(reply);
 }
 
 void reply_queue::send_part(iterator reply) {

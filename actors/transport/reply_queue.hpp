@@ -48,8 +48,7 @@ private:
   };
   using iterator = std::map<position, entry>::iterator;
 
-  void prepare(iterator reply, std::function<void()> work,
-               std::function<void(iterator)> send);
+  void compress_part_of(iterator reply);
   void send_whole(iterator reply);
   void send_part(iterator reply);
   void evict(const position& place);

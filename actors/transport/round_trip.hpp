@@ -27,7 +27,7 @@ constexpr span counted_round_trip(span measured) {
 /// estimate. The fastest one counts: a busy peer is not a distant one.
 class round_trip_meter {
 public:
-  /// Applies until the first echo, which earlier releases never send.
+  /// Applies until the first echo.
   void assume(span estimate) { assumed_ = estimate; }
 
   /// Returns whether an echo request must be sent now.

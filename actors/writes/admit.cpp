@@ -5,7 +5,7 @@
 #include "http/pattern.hpp"
 #include "protocol/health/external/definition.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/acl_markers.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/limit_checks.hpp"
@@ -119,19 +119,10 @@ status prepare_acl_record(model::acl_change& change,
                           const write_context& context) {
   if (auto ok = storage::check_host_tokens_remain(context.state, change); !ok)
     return ok;
-  auto* grants = grants_of(change);
-  if (grants && !context.features.allows(model::feature_id::current_api))
-    templates_to_identities(*grants, std::string(context.datacenter));
   if (auto ok = storage::prepare_template_write(change, context.state.acl); !ok)
     return ok;
-  if (context.features.allows(model::feature_id::program_templates))
-    mark_template_links(change);
+  mark_template_links(change);
   return storage::check_acl_change(change, context.state.acl);
-}
-
-status pass_feature_gate(model::command& command,
-                         const write_context& context) {
-  return traits_of(command).gate(command, context.features);
 }
 
 status prepare_mesh_command(model::command& command, write_checks checks,
@@ -142,17 +133,15 @@ status prepare_mesh_command(model::command& command, write_checks checks,
     return change.failure();
   const auto& mesh = storage::mesh_of(context.state);
   if (checks.jwt_providers) {
-    bool is_gate_open = context.features.allows(model::feature_id::current_api);
-    if (auto ok = prepare_jwt_references(*change, mesh, is_gate_open); !ok)
+    if (auto ok = prepare_jwt_references(*change, mesh); !ok)
       return ok;
     bytes = model::encode_change(*change);
   }
-  // The remedy for permissive TLS, a `mesh` entry, is itself behind a gate.
-  auto ok = pass_feature_gate(command, context);
   const auto* put = std::get_if<model::config_put>(&*change);
-  if (ok && put && checks.permissive_tls)
-    ok = check_permissive_tls(put->entry, mesh);
-  return ok && checks.limits ? check_rbac_size(*change, mesh) : ok;
+  if (put && checks.permissive_tls)
+    if (auto ok = check_permissive_tls(put->entry, mesh); !ok)
+      return ok;
+  return checks.limits ? check_rbac_size(*change, mesh) : status();
 }
 
 status prepare_command(model::command& command, write_checks checks,
@@ -173,7 +162,9 @@ status prepare_command(model::command& command, write_checks checks,
   if (change && checks.acl_records)
     if (auto ok = prepare_acl_record(*change, context); !ok)
       return ok;
-  return pass_feature_gate(command, context);
+  if (change)
+    mark_current_rules(*change);
+  return {};
 }
 
 bool takes_locks(const model::command& command) {
@@ -192,8 +183,7 @@ model::stamp stamp_with_fence(const model::command& command,
                               const write_context& context) {
   const auto* put = std::get_if<model::catalog_register>(&command);
   const auto* removal = std::get_if<model::catalog_deregister>(&command);
-  if (command.fence == 0 || (put == nullptr && removal == nullptr) ||
-      !context.features.allows(model::feature_id::later_records))
+  if (command.fence == 0 || (put == nullptr && removal == nullptr))
     return context.stamp;
   const auto& node = put != nullptr ? put->node.name : removal->node;
   auto by = context.stamp.by;
@@ -205,6 +195,8 @@ model::stamp stamp_with_fence(const model::command& command,
 } // namespace
 
 result<proposal> admit(model::command& command, const write_context& context) {
+  if (auto ok = traits_of(command).gate(context.features); !ok)
+    return ok.failure();
   auto checks = checks_for_origin(context.origin);
   if (auto ok = prepare_command(command, checks, context); !ok)
     return ok.failure();

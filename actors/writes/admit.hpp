@@ -25,11 +25,10 @@ struct write_context {
   const storage::state& state; // that the command is to change
   model::feature_set features;
   model::stamp stamp = {};
-  std::string_view datacenter = {}; // the local one; only `api` needs it
 };
 
-/// Validates the command, adapts it in place to the releases of the servers,
-/// and encodes it. The caller has authorized it. Any thread may call this.
+/// Validates the command, completes it in place, and encodes it. The caller has
+/// authorized it. Any thread may call this.
 result<proposal> admit(model::command& command, const write_context& context);
 
 /// Admits a command against the node's newest state.

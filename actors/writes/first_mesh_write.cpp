@@ -46,8 +46,8 @@ outcome_handler after_virtual_ips(caf::scheduled_actor* self,
   return [=, done = std::move(done)](const model::outcome& outcome) {
     if (outcome.failure.code != errc::ok || !outcome.failures.empty())
       return done(outcome);
-    // The write has succeeded in any case. After a failure, such as a closed
-    // feature gate, the leader's `connect_ca` retries.
+    // The write has succeeded in any case. After a failure, the leader's
+    // `connect_ca` retries.
     submit(self, cluster, enable,
            [=](const model::outcome&) { done(outcome); });
   };

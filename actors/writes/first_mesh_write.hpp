@@ -1,7 +1,6 @@
 #pragma once
 
-// Enables virtual IPs with the first write that needs one. Until then, earlier
-// releases can still read the cluster's data.
+// Enables virtual IPs with the first write that needs one.
 
 #include "actors/writes/submit.hpp"
 

@@ -69,17 +69,11 @@ bool concerns_jwt_references(model::mesh_change& change) {
 }
 
 status prepare_jwt_references(model::mesh_change& change,
-                              const storage::mesh_table& mesh,
-                              bool is_gate_open) {
+                              const storage::mesh_table& mesh) {
   if (auto* name = deleted_provider(change))
     return check_provider_unused(*name, mesh);
   auto* set = std::get_if<model::intentions_set>(&change);
   for (auto& intention : written_intentions(change)) {
-    // Older servers ignore the requirement when they authorize a connection.
-    if (!is_gate_open && http::requires_jwt(intention.token_json))
-      return fail(errc::unavailable,
-                  "JWT: requires the current-api feature (see 'praetor "
-                  "operator features'): upgrade all servers first");
     for (auto& name : http::jwt_providers_of(intention))
       if (!mesh.find(model::entry_kind::jwt_provider, name))
         return bad_input(

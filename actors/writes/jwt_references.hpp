@@ -17,9 +17,8 @@ bool concerns_jwt_references(model::mesh_change& change);
 
 /// Fails for a reference to a provider that does not exist, and for deleting
 /// one that is in use. A single intention gets the JWT requirement of its
-/// destination. `is_gate_open`: all servers have the `current-api` feature.
+/// destination.
 status prepare_jwt_references(model::mesh_change& change,
-                              const storage::mesh_table& mesh,
-                              bool is_gate_open);
+                              const storage::mesh_table& mesh);
 
 } // namespace praetor::actors

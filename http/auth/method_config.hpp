@@ -29,8 +29,8 @@ bool is_oidc_setting(std::string_view name);
 /// type, with zero values for those that are not set.
 bool is_zero_value(const boost::json::value& value);
 
-/// Removes these zero values from the configuration of a "jwt" method, which
-/// older servers could not use otherwise. Also removes nulls if there are
+/// Removes these zero values from the configuration of a "jwt" method, where
+/// they mean nothing. Also removes nulls if there are
 /// claim mappings, which a null would hide from `model::blank_identity`.
 std::string without_oidc_settings(const std::string& config_json);
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Keys of the CA configuration that releases stored without reading them. Such
+// Keys that a stored CA configuration may have with any value. Such
 // configurations must keep working, so a bad key causes only a warning.
 
 #include <optional>

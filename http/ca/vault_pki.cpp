@@ -160,7 +160,7 @@ status vault_pki::prepare_engine(bool is_imported) {
   auto role = call("GET", mount, std::string("roles/") + consul_leaf_role);
   if (!role && role.failure().code != errc::not_found)
     return role.failure();
-  // An earlier release of praetor wrote that role with use_csr_sans disabled.
+  // Consul leaves use_csr_sans enabled in its role, so one without is our own.
   is_shared_ =
       is_imported ||
       (role && client::value_at_path(*role, "data/use_csr_sans") != false);

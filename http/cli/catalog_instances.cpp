@@ -34,7 +34,7 @@ std::string check_excerpt(const boost::json::value& check) {
   if (text.size() <= bytes_max)
     return text;
   text.resize(bytes_max);
-  text.resize(bytes_max - model::invalid_utf8(text).size());
+  text.resize(bytes_max - invalid_utf8(text).size());
   return text + "...";
 }
 

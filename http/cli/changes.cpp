@@ -97,9 +97,8 @@ public:
       }
       if (got->status != 200)
         return refuse(*got);
-      // Servers of earlier releases cut only full pages, and send no header.
-      has_more = show(*got) >= model::answer_changes_max ||
-                 got->headers.contains(model::fold(model::truncated_header));
+      show(*got);
+      has_more = got->headers.contains(model::fold(model::truncated_header));
     }
     return 0;
   }
@@ -176,8 +175,8 @@ private:
 
   int refuse(const client::response& got) {
     if (got.status == 404)
-      return c_.refuse("Failed to read the change history: this agent's "
-                       "version does not support it; upgrade the agent");
+      return c_.refuse("Failed to read the change history: the agent is "
+                       "Consul, which has none");
     return c_.refuse("Error querying Consul agent: " +
                      client::explained(got).text);
   }

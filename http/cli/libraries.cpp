@@ -63,11 +63,11 @@ std::vector<library_version> shared_libraries() {
       query_library("curl", "curl_version_info", libcurl_version,
                     "libcurl.so.4"),
       query_library("libnghttp2", "nghttp2_version", libnghttp2_version),
+      query_library("libsodium", "sodium_version_string", plain_version),
       query_library("libuv", "uv_version_string", plain_version),
       query_library("libzlib", "zlibVersion", plain_version),
       query_library("openssl", "OpenSSL_version", libcrypto_version),
-      query_library("yaml", "yaml_get_version_string", plain_version,
-                    "libyaml-0.so.2"),
+      query_library("yaml", "yaml_get_version_string", plain_version),
   };
 }
 

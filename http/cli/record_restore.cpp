@@ -87,10 +87,10 @@ int run_record_restore(call& c, const std::string& kind) {
   auto response = api->call(request);
   const auto subject =
       (is_entry ? "config entry" : kind) + " " + printable(record);
-  auto restored =
-      response && response->status == 404
-          ? fail(errc::unsupported, "upgrade the agent and its servers first")
-          : client::json_or_explanation(response);
+  auto restored = response && response->status == 404
+                      ? fail(errc::unsupported,
+                             "the agent is Consul, which keeps no history")
+                      : client::json_or_explanation(response);
   return restored ? print_record_restore(c, subject, at, *restored)
                   : c.refuse("Failed to restore " + subject, restored);
 }

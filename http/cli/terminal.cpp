@@ -27,7 +27,7 @@ std::size_t incomplete_suffix_size(std::string_view text) {
     auto suffix = text.substr(text.size() - size);
     auto byte = static_cast<unsigned char>(suffix[0]);
     if ((byte & 0xC0) != 0x80)
-      return model::decode_rune(suffix).valid ? 0 : size;
+      return decode_rune(suffix).valid ? 0 : size;
   }
   return 0;
 }
@@ -51,7 +51,7 @@ std::size_t terminal_width(const std::ostream& stream) {
 std::string terminal_text(std::string_view text) {
   std::string escaped;
   while (!text.empty()) {
-    const auto rune = model::decode_rune(text);
+    const auto rune = decode_rune(text);
     const auto bytes = text.substr(0, rune.width);
     if (!rune.valid)
       escaped += "\\x" + to_hex(bytes);

@@ -7,6 +7,7 @@
 #include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <algorithm>
@@ -246,19 +247,15 @@ std::string target(const client& self, const request& what,
 }
 
 std::string escaped(std::string_view text, std::string_view kept) {
-  static const char* const digits = "0123456789ABCDEF";
   std::string out;
   for (char c : text) {
     auto byte = static_cast<unsigned char>(c);
     bool plain = byte < 0x80 && (std::isalnum(byte) != 0 ||
                                  kept.find(c) != std::string_view::npos);
-    if (plain) {
+    if (plain)
       out.push_back(c);
-      continue;
-    }
-    out.push_back('%');
-    out.push_back(digits[byte >> 4]);
-    out.push_back(digits[byte & 15]);
+    else
+      out += '%' + upper_case(to_hex(c));
   }
   return out;
 }

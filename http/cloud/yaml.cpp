@@ -1,6 +1,5 @@
 #include "http/cloud/yaml.hpp"
 
-#include <dlfcn.h>
 #include <yaml.h>
 
 #include <map>
@@ -9,31 +8,6 @@
 namespace praetor::http::cloud {
 namespace {
 
-struct yaml_library {
-  decltype(&yaml_parser_initialize) initialize;
-  decltype(&yaml_parser_set_input_string) set_input;
-  decltype(&yaml_parser_parse) parse;
-  decltype(&yaml_event_delete) delete_event;
-  decltype(&yaml_parser_delete) delete_parser;
-};
-
-result<yaml_library> load_libyaml() {
-  auto* library = dlopen("libyaml-0.so.2", RTLD_NOW | RTLD_LOCAL);
-  auto find = [&]<class Function>(const char* name, Function& to) {
-    to = reinterpret_cast<Function>(dlsym(library, name));
-    return to != nullptr;
-  };
-  yaml_library yaml{};
-  if (library && find("yaml_parser_initialize", yaml.initialize) &&
-      find("yaml_parser_set_input_string", yaml.set_input) &&
-      find("yaml_parser_parse", yaml.parse) &&
-      find("yaml_event_delete", yaml.delete_event) &&
-      find("yaml_parser_delete", yaml.delete_parser))
-    return yaml;
-  return fail(errc::unavailable,
-              std::string("failed to load libyaml: ") + dlerror());
-}
-
 std::string yaml_name(const yaml_char_t* name) {
   return name ? reinterpret_cast<const char*>(name) : "";
 }
@@ -41,7 +15,6 @@ std::string yaml_name(const yaml_char_t* name) {
 // Works on events, because libyaml's own loader does not limit the depth.
 // Methods return false after setting `fault`.
 struct yaml_reader {
-  const yaml_library& yaml;
   yaml_parser_t parser{};
   yaml_event_t event{};
   std::map<std::string, boost::json::value> anchors;
@@ -49,8 +22,8 @@ struct yaml_reader {
   std::string fault;
 
   ~yaml_reader() {
-    yaml.delete_event(&event);
-    yaml.delete_parser(&parser);
+    yaml_event_delete(&event);
+    yaml_parser_delete(&parser);
   }
 
   bool reject(const std::string& cause) {
@@ -60,8 +33,8 @@ struct yaml_reader {
   }
 
   bool next() {
-    yaml.delete_event(&event);
-    return yaml.parse(&parser, &event) != 0 ||
+    yaml_event_delete(&event);
+    return yaml_parser_parse(&parser, &event) != 0 ||
            reject(parser.problem ? parser.problem : "out of memory");
   }
 
@@ -160,15 +133,12 @@ struct yaml_reader {
 } // namespace
 
 result<boost::json::value> parse_yaml(std::string_view text) {
-  auto yaml = load_libyaml();
-  if (!yaml)
-    return yaml.failure();
-  yaml_reader reader{*yaml};
-  if (yaml->initialize(&reader.parser) == 0)
+  yaml_reader reader;
+  if (yaml_parser_initialize(&reader.parser) == 0)
     return fail(errc::unavailable, "failed to read YAML: out of memory");
   const auto* input = text.empty() ? "" : text.data(); // must not be null
-  yaml->set_input(&reader.parser, reinterpret_cast<const yaml_char_t*>(input),
-                  text.size());
+  yaml_parser_set_input_string(
+      &reader.parser, reinterpret_cast<const yaml_char_t*>(input), text.size());
   boost::json::value document;
   // The root follows the start events of the stream and of the document.
   if (reader.next() && reader.next() && reader.next() &&

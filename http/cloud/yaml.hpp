@@ -1,7 +1,6 @@
 #pragma once
 
-// Reads YAML with libyaml, which is loaded on first use so that it takes no
-// memory in other agents.
+// Reads YAML with libyaml.
 
 #include "protocol/base/result.hpp"
 

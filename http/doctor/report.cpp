@@ -7,15 +7,14 @@
 #include "http/doctor/marker.hpp"
 #include "http/doctor/migration.hpp"
 #include "http/doctor/service_failures.hpp"
-#include "http/doctor/upgrade.hpp"
 #include "http/json/format.hpp"
 #include "http/json/members.hpp"
 #include "http/options.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/releases.hpp"
 #include "protocol/base/wall_time.hpp"
-#include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/member_incidents.hpp"
 
 #include <algorithm>
@@ -59,15 +58,6 @@ json::value read(const api_reader& api, const char* what,
        response ? static_cast<int>(response->status) : 0,
        response && is_token_unresolved(response->body)});
   return nullptr;
-}
-
-/// Like `read`, for a route that older releases lack.
-json::value read_if_served(const api_reader& api, const char* what,
-                           const std::string& path, cluster_facts& facts) {
-  auto response = api(path);
-  if (response && response->status == 404)
-    return nullptr;
-  return read([&](const std::string&) { return response; }, what, path, facts);
 }
 
 /// For a feature that may be disabled, or that doctor's token may not read.
@@ -154,10 +144,6 @@ agent_facts server_from(const json::value& told) {
   if (out.name.empty())
     out.name = "(unknown)";
   auto status = number_of(told, "Status");
-  if (status == 404 || status == 400) {
-    out.is_older = true;
-    return out;
-  }
   if (status != 200) {
     out.silence = text_of(told, "Error");
     return out;
@@ -181,19 +167,15 @@ agent_facts server_from(const json::value& told) {
 
 health::member_facts member_facts_from(const json::value& told) {
   const auto& tags = member_of(told, "Tags");
-  using gossip::token_mode;
   auto status = number_of(told, "Status");
   bool is_server = text_of(tags, "role") == "consul";
   auto host = text_of(told, "Addr");
   auto expect = parse_uint(text_of(tags, "expect"));
-  auto mode = gossip::token_mode_of(text_of(tags, gossip::agent_tokens_tag));
   return {text_of(told, "Name"),
           is_server,
           status == failed_status,
           text_of(tags, "acls") == "1",
-          mode == token_mode::unsupported,
-          is_server &&
-              (mode == token_mode::unsupported || mode == token_mode::optional),
+          is_unsupported_release(text_of(tags, "praetor")),
           !text_of(tags, gossip::sync_blocked_tag).empty(),
           expect ? *expect : 0,
           (host.find(':') == host.npos ? host : "[" + host + "]") + ":" +
@@ -227,21 +209,6 @@ std::optional<std::int64_t> mesh_root_end(const json::value& told) {
         end && truth_of(root, "Active"))
       return *end / 1'000'000'000;
   return {};
-}
-
-// This route waits for every agent that has a proxy, so it is used only for
-// those that send no reports.
-void add_proxies(const api_reader& api, cluster_facts& facts) {
-  const std::set older(facts.fleet.older.begin(), facts.fleet.older.end());
-  if (older.empty())
-    return;
-  if (auto proxies = fetch_path(api, "/v1/connect/proxies"))
-    for (const auto& proxy : items_of(*proxies))
-      if (text_of(proxy, "Status") == "refused" &&
-          older.contains(text_of(proxy, "Node")))
-        facts.failing_proxies.push_back({printable(text_of(proxy, "ID")),
-                                         text_of(proxy, "Node"),
-                                         printable(text_of(proxy, "Error"))});
 }
 
 void add_peerings(const api_reader& api, cluster_facts& facts) {
@@ -283,10 +250,8 @@ void add_leader_facts(const api_reader& api, const json::value& members,
   facts.backups.are_made |= !backups.is_object(); // nothing is known
   if (auto report = fetch_path(api, migration_path))
     facts.migration = migration_findings(*report);
-  facts.failures = failure_findings(
-      read_if_served(api, "service health", failures_path, facts));
-  for (auto& finding : upgrade_findings(api, members))
-    facts.failures.push_back(std::move(finding));
+  facts.failures =
+      failure_findings(read(api, "service health", failures_path, facts));
   add_peerings(api, facts);
   facts.federation = gather_federation(api, members, [&] {
     return read(api, "federation states", "/v1/internal/federation-states",
@@ -310,23 +275,10 @@ void add_client(const api_reader& api, cluster_facts& facts) {
   add_metrics(read(api, "agent metrics", "/v1/agent/metrics", facts), one);
 }
 
-// Older releases do not have the route.
 void add_dns_facts(const api_reader& api, cluster_facts& facts) {
   auto dns = fetch_path(api, "/v1/agent/dns");
   if (dns && truth_of(*dns, "Enabled"))
     facts.dns = {text_of(*dns, "Token"), text_of(*dns, "TokenProblem")};
-}
-
-json::value read_fleet(const api_reader& api, cluster_facts& facts) {
-  const auto* path = "/v1/operator/agents";
-  auto response = api(path);
-  if (!response || response->status != 404)
-    return read([&](const std::string&) { return response; }, "agent reports",
-                path, facts);
-  for (const auto& member : facts.members)
-    if (!member.has_failed)
-      facts.fleet.older.push_back(member.name);
-  return nullptr;
 }
 
 void match_servers_to_members(cluster_facts& facts) {
@@ -378,7 +330,11 @@ result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
   }
   if (!has_servers && !is_no_leader(leader->body))
     facts.connection_failure = printable(leader->body);
-  auto local = read_if_served(api, "agent jobs", "/v1/agent/jobs", facts);
+  auto local = read(api, "agent jobs", "/v1/agent/jobs", facts);
+  if (!facts.failed_reads.empty() && facts.failed_reads.back().status == 404)
+    return fail(errc::unsupported,
+                std::string("the agent is Consul, or a release before ") +
+                    oldest_supported_release);
   // Each further request would wait for a server to resolve its token.
   if (!facts.connection_failure.empty() && !facts.failed_reads.empty())
     return facts;
@@ -395,7 +351,9 @@ result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
     if (number_of(one, "Status") != left_status)
       facts.members.push_back(member_facts_from(one));
   match_servers_to_members(facts);
-  auto fleet = reads_servers ? read_fleet(api, facts) : nullptr;
+  auto fleet = reads_servers
+                   ? read(api, "agent reports", "/v1/operator/agents", facts)
+                   : nullptr;
   if (has_leader && reads_servers)
     add_leader_facts(api, members, facts);
   if (reads_servers)
@@ -405,8 +363,6 @@ result<cluster_facts> read_facts(const api_reader& api, bool is_client_owner) {
   if (has_leader)
     add_dns_facts(api, facts);
   add_agent_reports(fleet, local, facts);
-  if (has_leader)
-    add_proxies(api, facts);
   return facts;
 }
 

@@ -208,9 +208,8 @@ grpc_code failure_code(rpc what, const api_response& response) {
     return grpc_code::failed_precondition;
   case 403:
     return denial_code(what, response.body);
-  case 404: // without a text, a server of an earlier release lacks the route
-    return response.body.empty() ? grpc_code::unimplemented
-                                 : grpc_code::not_found;
+  case 404:
+    return grpc_code::not_found;
   case 429:
     return grpc_code::resource_exhausted;
   default: // the HTTP API reports most outages as 500

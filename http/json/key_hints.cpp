@@ -10,7 +10,7 @@ namespace praetor::http {
 std::string invisible_character_hint(std::string_view key) {
   constexpr char32_t no_break_space = 0xA0;
   for (; !key.empty(); key.remove_prefix(1)) {
-    const auto character = model::decode_rune(key).value;
+    const auto character = decode_rune(key).value;
     if (character >= ' ' && character <= '~')
       continue;
     if (character == no_break_space)

@@ -7,6 +7,8 @@
 
 #include "http/text_layout.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/utf8.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/parser.hpp>
@@ -21,7 +23,6 @@ namespace bj = boost::json;
 
 // A byte as Go quotes it in an error.
 std::string quoted(unsigned char c) {
-  constexpr char hex[] = "0123456789abcdef";
   constexpr std::string_view named = "\a\b\f\n\r\t\v";
   constexpr std::string_view names = "abfnrtv";
   if (c == '\'' || c == '\\')
@@ -31,10 +32,12 @@ std::string quoted(unsigned char c) {
   if (c >= 0x20 && c < 0x7F)
     return std::string("'") + char(c) + "'";
   if (c < 0x80)
-    return std::string("'\\x") + hex[c >> 4] + hex[c & 15] + "'";
+    return std::string("'\\x") + to_hex(c) + "'";
   if (c <= 0xA0 || c == 0xAD) // no glyph
-    return std::string("'\\u00") + hex[c >> 4] + hex[c & 15] + "'";
-  return std::string("'") + char(0xC0 | c >> 6) + char(0x80 | (c & 0x3F)) + "'";
+    return std::string("'\\u00") + to_hex(c) + "'";
+  std::string text = "'";
+  append_rune(text, c);
+  return text + "'";
 }
 
 // Walks over one value without recursion. Afterwards `at()` is its end.

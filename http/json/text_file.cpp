@@ -1,6 +1,10 @@
 #include "http/json/text_file.hpp"
 
-#include "protocol/model/filter/filter_text.hpp"
+#include "protocol/base/strings.hpp"
+#include "protocol/base/utf8.hpp"
+#include "protocol/base/uuid.hpp"
+
+#include <boost/locale/utf.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -40,36 +44,31 @@ error broken_utf16(const std::string& before) {
 }
 
 result<std::string> from_utf16(std::string_view bytes, bool is_little) {
-  std::string out;
-  auto unit = [&](std::size_t at) {
+  namespace utf = boost::locale::utf;
+  std::u16string units;
+  for (std::size_t at = 0; at + 1 < bytes.size(); at += 2) {
     auto first = static_cast<unsigned char>(bytes[at]);
     auto second = static_cast<unsigned char>(bytes[at + 1]);
-    return static_cast<std::uint32_t>(is_little ? second << 8 | first
-                                                : first << 8 | second);
-  };
-  for (std::size_t at = 0; at < bytes.size(); at += 2) {
-    if (at + 1 == bytes.size())
-      return broken_utf16(out);
-    auto code = unit(at);
-    if (code >= 0xD800 && code < 0xE000) { // the first half of a pair
-      auto low = at + 3 < bytes.size() ? unit(at + 2) : 0;
-      if (code >= 0xDC00 || low < 0xDC00 || low >= 0xE000)
-        return broken_utf16(out);
-      code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00);
-      at += 2;
-    }
-    model::append_rune(out, code);
+    units += static_cast<char16_t>(is_little ? second << 8 | first
+                                             : first << 8 | second);
   }
+  std::string out;
+  for (auto next = units.begin(); next != units.end();) {
+    const auto rune = utf::utf_traits<char16_t>::decode(next, units.end());
+    if (rune == utf::illegal || rune == utf::incomplete)
+      return broken_utf16(out);
+    append_rune(out, rune);
+  }
+  if (bytes.size() % 2 != 0)
+    return broken_utf16(out);
   return out;
 }
 
 error not_utf8(std::string_view text, std::string_view bad) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   auto before = text.substr(0, text.size() - bad.size());
   auto line = 1 + std::count(before.begin(), before.end(), '\n');
-  auto byte = static_cast<unsigned char>(bad.front());
   return bad_input("line " + std::to_string(line) + ": the byte 0x" +
-                   digits[byte / 16] + digits[byte % 16] +
+                   upper_case(to_hex(bad.front())) +
                    " is not UTF-8. Save the file as UTF-8; it may be in "
                    "Windows-1252 or Latin-1");
 }
@@ -99,7 +98,7 @@ result<std::string> decode_text(std::string bytes) {
     bytes = *std::move(text);
   }
   settle_lines(bytes);
-  if (auto bad = model::invalid_utf8(bytes); !bad.empty())
+  if (auto bad = invalid_utf8(bytes); !bad.empty())
     return not_utf8(bytes, bad);
   return bytes;
 }

@@ -3,6 +3,8 @@
 #include "http/json/base64.hpp"
 #include "protocol/base/append.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/utf8.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <array>
 #include <cmath>
@@ -36,29 +38,7 @@ unsigned char byte_at(std::string_view text, std::size_t at) {
   return static_cast<unsigned char>(text[at]);
 }
 
-// The length of the UTF-8 sequence at `at` (RFC 3629), or 0 if it is none.
-std::size_t sequence_length(std::string_view text, std::size_t at) {
-  auto lead = byte_at(text, at);
-  std::size_t length = lead < 0xC2   ? 0
-                       : lead < 0xE0 ? 2
-                       : lead < 0xF0 ? 3
-                       : lead < 0xF5 ? 4
-                                     : 0;
-  if (length == 0 || text.size() - at < length)
-    return 0;
-  auto low = lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80;
-  auto high = lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF;
-  auto second = byte_at(text, at + 1);
-  if (second < low || second > high)
-    return 0;
-  for (std::size_t i = 2; i < length; ++i)
-    if ((byte_at(text, at + i) & 0xC0) != 0x80)
-      return 0;
-  return length;
-}
-
 void append_escape(std::string& out, unsigned char c) {
-  constexpr char hex[] = "0123456789abcdef";
   switch (c) {
   case '"':
     out.append("\\\"", 2);
@@ -76,16 +56,15 @@ void append_escape(std::string& out, unsigned char c) {
     out.append("\\t", 2);
     return;
   default:
-    out.append("\\u00", 4);
-    out.push_back(hex[c >> 4]);
-    out.push_back(hex[c & 15]);
+    out.append("\\u00", 4).append(to_hex(c));
   }
 }
 
 // Copies or replaces the sequence at `at`; returns where the next one starts.
 std::size_t append_sequence(std::string& out, std::string_view text,
                             std::size_t at) {
-  auto length = sequence_length(text, at);
+  const auto rune = decode_rune(text.substr(at));
+  const auto length = rune.valid ? rune.width : 0;
   if (length == 0) {
     out.append("\\ufffd", 6);
     return at + 1;

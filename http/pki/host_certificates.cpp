@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::int64_t agent_ca_seconds = std::int64_t{3650} * 24 * 3600;
 /// Trust comes from the CA's key. A later start would only lock out outside
-/// programs and older agents whenever a clock is wrong.
+/// programs whenever a clock is wrong.
 constexpr std::int64_t host_certificate_start = 0;
 constexpr std::string_view host_name_prefix = "praetor host ";
 

@@ -9,6 +9,7 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
 #include "protocol/model/query.hpp"
@@ -54,13 +55,11 @@ constexpr std::size_t common_name_max = 64; // RFC 5280, A.1
 constexpr std::size_t short_id_bytes = 8;   // of the cluster's id, in names
 
 std::string pairs(const unsigned char* bytes, std::size_t size) {
-  constexpr char digits[] = "0123456789abcdef";
   std::string out;
   for (std::size_t i = 0; i < size; ++i) {
     if (i > 0)
       out += ':';
-    out += digits[bytes[i] >> 4];
-    out += digits[bytes[i] & 15];
+    out += to_hex(bytes[i]);
   }
   return out;
 }

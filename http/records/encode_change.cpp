@@ -271,8 +271,7 @@ std::string error_event(std::string_view why) {
 
 std::string journal_fault(const model::change_answer& found) {
   if (!found.is_kept)
-    return "the change history is not available: journal.enabled is false, or "
-           "a server runs an older release";
+    return "the change history is not available: journal.enabled is false";
   if (!found.hidden_key.empty())
     return "the value of " + model::quoted(found.hidden_key) +
            " at that index is hidden: it was erased, or it was gone before "

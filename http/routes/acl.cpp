@@ -39,8 +39,6 @@ read_linked(const call& c, acl_kind kind,
 // With all that the token is linked to, if the client wants that.
 action expanded(const call& c, action asked) {
   auto* out = std::get_if<read_action>(&asked);
-  if (out && c.from.has_query("user"))
-    out->form = read_form::with_user;
   if (!out || !c.from.has_query("expanded"))
     return asked;
   auto value = c.from.query_value("expanded");

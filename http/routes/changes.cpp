@@ -16,7 +16,7 @@ rendered_ptr bad_selector(const std::string& name, const std::string& value,
   return error_reply(400, "Invalid " + name + " \"" + value + "\": " + wanted);
 }
 
-// `praetor changes -since=0` sends this time, in every release, to begin with
+// `praetor changes -since=0` sends this time to begin with
 // the oldest change that is still known.
 constexpr std::string_view oldest_known_time = "1980-01-01T00:00:00Z";
 

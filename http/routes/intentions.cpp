@@ -222,8 +222,8 @@ action intention_match(const call& c) {
       return *refused;
     selector.names.push_back(value);
   }
-  // Agents of earlier releases configure proxies from this blocking query, and
-  // would take a peer's service for the local one of that name.
+  // A proxy that follows this blocking query without knowing of peers would
+  // take a peer's service for the local one of that name.
   if (wanted && by == "destination" && c.from.has_query("index") &&
       !c.from.has_query("peers")) {
     selector.omits_peers = true;

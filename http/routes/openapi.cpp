@@ -169,7 +169,7 @@ constexpr parameter parameters[] = {
     {"ttl", "string",
      "Delete the key after this duration (such as 30s) unless it is written or "
      "renewed"},
-    {"user", "flag", "Include the user of a global token from an OIDC login"},
+    {"user", "flag", "Include the user from an OIDC login, as by default"},
     {"wait", "string", "The maximum duration of a blocking query, such as 30s"},
     {"wan", "flag", "Use the WAN gossip pool instead of the LAN pool"},
 };

@@ -37,7 +37,7 @@ action snapshot(const call& c) {
   return parse_snapshot_request(c);
 }
 
-// A dry run has its own path, because an older server would ignore a parameter
+// A dry run has its own path, because Consul would ignore a parameter
 // and perform the restore.
 action snapshot_part(const call& c) {
   auto settled = parse_snapshot_request(c);

@@ -31,14 +31,6 @@ const model::service_resolver& resolver_of(mesh& view,
   return view.entry<model::service_resolver>(target.service);
 }
 
-const model::service_route& route_of(mesh& view, const chain& routed,
-                                     std::size_t position) {
-  static const model::service_route none;
-  const auto& routes =
-      or_empty(view.entry<model::service_router>(routed.service).routes);
-  return position < routes.size() ? routes[position] : none;
-}
-
 std::vector<split_path> splits_of(mesh& view, const std::string& key,
                                   std::size_t count) {
   auto service = key.substr(key.find(':') + 1);

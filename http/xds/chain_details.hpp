@@ -12,10 +12,6 @@ namespace praetor::http::xds {
 const model::service_resolver& resolver_of(mesh& view,
                                            const model::chain_target& target);
 
-/// The route at this position of the chain's router; empty if there is none.
-const model::service_route& route_of(mesh& view, const chain& routed,
-                                     std::size_t position);
-
 /// The splits that lead to one share of the traffic, the outermost first.
 using split_path = std::vector<const model::service_split*>;
 

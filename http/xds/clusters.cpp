@@ -17,7 +17,7 @@ using protobuf::message;
 
 namespace {
 
-// Earlier releases stored values beyond the limits that Envoy accepts.
+// Stored values may be beyond the limits that Envoy accepts.
 void wrap_if_set(message& to, int field, const settings& from, const char* key,
                  std::uint64_t min = 1, std::uint64_t max = UINT32_MAX) {
   if (auto number = from.number(key).value_or(0))

@@ -47,8 +47,7 @@ std::optional<escape_hatch> plan::hatch(const settings& in, const char* key,
 
 namespace {
 
-result<configuration> plan_proxy(mesh& all, const proxy_registration& proxy,
-                                 bool has_agent) {
+result<configuration> plan_proxy(mesh& all, const proxy_registration& proxy) {
   auto* trust = all.trust();
   auto& kind = proxy.instance.kind;
   auto* planner = kind == "connect-proxy"         ? plan_sidecar
@@ -74,7 +73,6 @@ result<configuration> plan_proxy(mesh& all, const proxy_registration& proxy,
   plan made{all, proxy, service,
             effective_settings(proxy.own, all.service_settings(service),
                                all.global_settings())};
-  made.has_agent = has_agent;
   made.safeguards = read_safeguards(all.mesh_entry(), made.own);
   made.out.proof = identity_question(service);
   add_roots(made, *trust);
@@ -96,14 +94,14 @@ result<configuration> plan_proxy(mesh& all, const proxy_registration& proxy,
 
 result<configuration> configure_proxy(mesh& all, const std::string& id) {
   if (auto* proxy = all.registration(id))
-    return plan_proxy(all, *proxy, true);
+    return plan_proxy(all, *proxy);
   all.trust(); // starts the query early
   return not_available_yet();
 }
 
 result<configuration> configure_proxy(mesh& all,
                                       const proxy_registration& proxy) {
-  return plan_proxy(all, proxy, false);
+  return plan_proxy(all, proxy);
 }
 
 } // namespace praetor::http::xds

@@ -87,7 +87,7 @@ follower::step follower::take(const api_response& response,
 }
 
 std::string default_intention_policy(const api_response& intentions) {
-  // Older agents have no policy but that of ACLs.
+  // Without a policy for intentions, that of the ACLs applies.
   for (const auto* name :
        {intention_policy_header, "X-Consul-Default-ACL-Policy"})
     if (auto policy = intentions.header_value(name); !policy.empty())

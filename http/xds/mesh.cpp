@@ -184,15 +184,11 @@ const instances& mesh::places(const std::string& question,
   return or_blank(found);
 }
 
-// Servers of earlier releases end the chain of a service that is redirected to
-// a peer at the local service of that name, which must not get the traffic.
 const instances& mesh::health(const char* path,
                               const model::chain_target& where) {
   static const instances none;
-  auto& redirect = entry<model::service_resolver>(where.service).redirect;
-  if (where.peer.empty() && or_empty(redirect).peer.empty())
-    return places(health_question(path, where), where);
-  return none;
+  return where.peer.empty() ? places(health_question(path, where), where)
+                            : none;
 }
 
 const instances& mesh::proxies_of(const model::chain_target& where) {

@@ -25,7 +25,6 @@ struct plan {
   std::string listener_guard = {};
   bool is_closed = false;      // `out.fault` is about a security setting
   std::size_t added_bytes = 0; // of all resources so far
-  bool has_agent = false;      // it is registered with the local agent
 
   /// `guard` is as for `make_resource`.
   void add(kind what, const std::string& name, const protobuf::message& made,

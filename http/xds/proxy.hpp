@@ -88,7 +88,6 @@ struct instance {
   bool is_gateway = false;         // it tells services apart by the name in TLS
   bool is_dialed_directly = false; // according to its registration
   std::string virtual_address = {}; // its tagged address "virtual"
-  bool supports_peers = false;      // its agent enforces intentions for peers
   bool needs_floor = false;         // healthy only because of MinHealthyPercent
   model::locality location = {};    // only with PrioritizeByLocality
   friend auto operator<=>(const instance&, const instance&) = default;
@@ -99,7 +98,7 @@ using instances = std::vector<instance>;
 /// The name of each target is that of its cluster. All references between the
 /// nodes and targets are valid.
 struct chain : model::compiled_chain {
-  /// By position. Earlier releases stored routes that Envoy rejects.
+  /// By position. A stored router may have routes that Envoy rejects.
   std::set<std::size_t> invalid_routes;
 
   /// Null if the node is a router or a splitter.

@@ -76,13 +76,6 @@ instance describe_instance(const model::service_entry& entry, bool only_passing,
     if (auto transparent = extras.decode().transparent_proxy)
       out.is_dialed_directly = transparent->dialed_directly;
   out.virtual_address = value_in(service.tagged_addresses, "virtual").address;
-  // Agents report their version since the release that added cluster peering.
-  // On a node without an agent, only newer servers can configure the proxy.
-  out.supports_peers =
-      !value_in(entry.node->meta, "consul-version").empty() ||
-      std::ranges::none_of(entry.checks, [](auto& check) {
-        return check->id == "serfHealth" && check->service_id.empty();
-      });
   if (!from_afar)
     out.location = locality_of(entry);
   judge(entry, only_passing, out);

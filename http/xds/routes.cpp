@@ -153,13 +153,10 @@ message match_of(const request_pattern& what) {
   return out;
 }
 
-// `entry` has the fields that the chain of an older server lacks.
 encoded_route route_to(mesh& all, const chain& in,
                        const model::chain_route& step,
-                       std::string_view protocol,
-                       const model::service_route& entry) {
+                       std::string_view protocol) {
   auto& target = or_empty(step.definition.destination);
-  auto& details = or_empty(entry.destination);
   auto timeout = route_timeout(target.request_timeout);
   // Of the resolvers behind a splitter, the first with a setting decides.
   const std::vector<model::hash_policy>* policies = nullptr;
@@ -173,16 +170,16 @@ encoded_route route_to(mesh& all, const chain& in,
   encoded_route route{
       pattern_of(step.definition), !target.prefix_rewrite.empty(), {}};
   route.match.path.ignores_case =
-      or_empty(or_empty(entry.match).http).case_insensitive;
+      or_empty(or_empty(step.definition.match).http).case_insensitive;
   auto action =
       action_to(all, in, step.next)
           .merge(path_rewrite(route.match.path, target.prefix_rewrite));
   add_timeout(action, protocol, timeout);
-  if (auto idle = route_timeout(details.idle_timeout))
+  if (auto idle = route_timeout(target.idle_timeout))
     action.duration_ms(envoy::route_action::idle_timeout, *idle);
   auto codes = target.retry_on_status_codes;
   std::erase(codes, 0U);
-  auto retries = retry_policy_of({target.retries, details.retry_on, codes,
+  auto retries = retry_policy_of({target.retries, target.retry_on, codes,
                                   target.retry_on_connect_failure});
   if (!retries.bytes().empty())
     action.embed(envoy::route_action::retry_policy, retries);
@@ -191,8 +188,8 @@ encoded_route route_to(mesh& all, const chain& in,
   route.fields.embed(envoy::route::match, request_match(route.match))
       .embed(envoy::route::route, action);
   change_headers(route.fields,
-                 {{&or_empty(details.request_headers)},
-                  {&or_empty(details.response_headers)}},
+                 {{&or_empty(target.request_headers)},
+                  {&or_empty(target.response_headers)}},
                  of_route, &all.ignored_setting);
   return route;
 }
@@ -294,22 +291,21 @@ void change_route_headers(message& route, const header_changes& how) {
 std::vector<encoded_route> chain_routes(mesh& all, const chain& by,
                                         std::string_view protocol) {
   std::vector<encoded_route> encoded;
-  auto add = [&](const model::chain_route& step,
-                 const model::service_route& entry) {
+  auto add = [&](const model::chain_route& step) {
     if (!all.budget.has_room(by.service))
       return;
-    encoded.push_back(route_to(all, by, step, protocol, entry));
+    encoded.push_back(route_to(all, by, step, protocol));
     if (!all.budget.spend(by.service, encoded.back().fields.bytes().size()))
       encoded.clear();
   };
   auto* routes = std::get_if<model::chain_routes>(&by.nodes.at(by.start).what);
   if (!routes) {
-    add({.next = by.start}, {});
+    add({.next = by.start});
     return encoded;
   }
   for (std::size_t i = 0; i < routes->size(); ++i)
     if (!by.invalid_routes.contains(i))
-      add((*routes)[i], route_of(all, by, i));
+      add((*routes)[i]);
     else
       all.ignored_setting = "service-router " + by.service + ": Routes[" +
                             std::to_string(i) +

@@ -180,16 +180,9 @@ void add_telemetry_listeners(plan& to) {
   if (socket.empty())
     return;
   to.out.is_instance_specific = true;
-  auto listen_at = [&](const std::string& path) {
-    add_outbound(to, {.destination_name = "consul-telemetry-collector",
-                      .local_bind_socket_path = path,
-                      .config = {R"({"protocol":"grpc"})"}});
-  };
-  listen_at(socket);
-  // Bootstraps from `connect envoy` of 0.4.0 have this name.
-  if (to.has_agent)
-    listen_at(to.own.config.text("envoy_telemetry_collector_bind_socket_dir") +
-              "/" + short_digest(id) + ".sock");
+  add_outbound(to, {.destination_name = "consul-telemetry-collector",
+                    .local_bind_socket_path = socket,
+                    .config = {R"({"protocol":"grpc"})"}});
 }
 
 } // namespace

@@ -95,8 +95,8 @@ void core::set_tokens(tokens now) {
     first_default_token_ = tokens_.user;
 }
 
-// 0.5.0 saved the default token with a registration that had none. A client may
-// also have sent that token, so it stays for as long as it works.
+// A saved registration may have the default token although it was sent without
+// one. A client may also have sent that token, so it stays while it works.
 void core::drop_former_default(const sent_command& denied) {
   const auto& former = first_default_token_;
   if (former.empty() || former == tokens_.user)

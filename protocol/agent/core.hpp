@@ -242,8 +242,7 @@ private:
   struct failed_task {
     task work;
     unsigned failures = 0;
-    bool is_waiting = false;  // neither due nor in flight
-    bool is_in_doubt = false; // an attempt may yet be applied
+    bool is_waiting = false; // neither due nor in flight
   };
   struct held_check {
     hold_kind kind = hold_kind::brief;
@@ -295,9 +294,8 @@ private:
   std::uint64_t start_pause(span delay);
   failed_task& mark_failed(task work);
   void retry_later(task work, sync_outcome outcome, bool is_fallback);
-  void unmark_failed(const task_key& key);
   void resend(failed_task& failed);
-  void verify_later(unsigned comparisons);
+  void verify_later();
   bool end_sync_pause(std::uint64_t ticket);
 
   // holding.cpp
@@ -372,7 +370,6 @@ private:
   std::uint64_t comparison_ticket_ = 0;   // of the pause after a failed one
   std::uint64_t verification_ticket_ = 0; // of the pause before an extra one
   unsigned comparison_failures_ = 0;
-  unsigned verifications_left_ = 0;
   bool has_compared_ = false;
 
   // The next four are by the ID of a service with EnableTagOverride.

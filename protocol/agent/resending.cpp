@@ -21,10 +21,6 @@ constexpr unsigned quick_retries_max = 32;
 // A fallback usually fails because its service was never registered.
 constexpr unsigned fallback_retries_max = 3;
 
-// Servers of earlier releases ignore fences, and may apply an abandoned command
-// after a later one. This many extra comparisons look for that.
-constexpr unsigned verifications_after_doubt = 60;
-
 } // namespace
 
 span core::retry_delay(unsigned failures) {
@@ -64,7 +60,6 @@ void core::retry_later(task work, sync_outcome outcome, bool is_fallback) {
   const task_key key{work.what, work.id};
   auto& failed = mark_failed(std::move(work));
   failed.failures = std::min(failed.failures, quick_retries_max) + 1;
-  failed.is_in_doubt |= outcome == sync_outcome::unknown;
   if (is_fallback && outcome == sync_outcome::unknown &&
       failed.failures > fallback_retries_max)
     failed_.erase(key);
@@ -72,19 +67,13 @@ void core::retry_later(task work, sync_outcome outcome, bool is_fallback) {
     retry_tickets_[failed.failures] = start_pause(retry_delay(failed.failures));
 }
 
-void core::unmark_failed(const task_key& key) {
-  if (auto entry = failed_.extract(key); entry && entry.mapped().is_in_doubt)
-    verify_later(verifications_after_doubt);
-}
-
 void core::resend(failed_task& failed) {
   if (std::exchange(failed.is_waiting, false))
     due_.push_back(failed.work);
 }
 
-void core::verify_later(unsigned comparisons) {
-  verifications_left_ = std::max(verifications_left_, comparisons);
-  if (verifications_left_ > 0 && verification_ticket_ == 0)
+void core::verify_later() {
+  if (verification_ticket_ == 0)
     verification_ticket_ = start_pause(retry_delay(quick_retries_max));
 }
 
@@ -104,9 +93,7 @@ bool core::end_sync_pause(std::uint64_t ticket) {
   }
   if (ticket == verification_ticket_) {
     verification_ticket_ = 0;
-    --verifications_left_;
     out_.compares |= has_leader_;
-    verify_later(0);
     return true;
   }
   auto ended = std::ranges::find_if(retry_tickets_, [&](const auto& entry) {
@@ -147,7 +134,7 @@ void core::on_outcome(std::uint64_t number, sync_outcome outcome) {
     if (has_failed && is_check && !sent.service.empty())
       due_.push_back(work);
     else if (!has_failed && !has_fallback)
-      unmark_failed({work.what, work.id});
+      failed_.erase({work.what, work.id});
   }
   for (auto& [key, work] : sent.next)
     due_.push_back(std::move(work));

@@ -284,8 +284,7 @@ bool server_selector::test_status(record& server, instant now) {
 
 bool server_selector::test_quorum(record& server, instant now) {
   auto& quorum = server.quorum;
-  if (!is_late(server, now) || !server.load.knows_quorum_probe ||
-      servers_.size() < 2)
+  if (!is_late(server, now) || servers_.size() < 2)
     return false;
   if (!quorum.result || now - quorum.answered_at >= request_patience)
     probe(server, probe_kind::quorum, now);
@@ -301,7 +300,7 @@ void server_selector::search(record& failing, test_of which, instant now) {
       others, [this](const record* server) { return server->id == chosen_; });
   bool may_probe = true;
   for (auto* other : others) {
-    if (other == &failing || (is_quorum && !other->load.knows_quorum_probe))
+    if (other == &failing)
       continue;
     const auto& probed = other->*which;
     if (probed.result == grade::passed && probed.answered_at >= since &&

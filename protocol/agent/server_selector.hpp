@@ -40,7 +40,6 @@ struct server_load {
   std::optional<instant> oldest_request = {};
   bool has_watches = false;
   bool is_uploading = false; // which delays the probes
-  bool knows_quorum_probe = true;
 };
 
 struct selector_output {

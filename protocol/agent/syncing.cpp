@@ -107,7 +107,7 @@ void core::on_catalog(const repairs& wrong, instant now) {
   for (const auto& id : wrong.moved_checks)
     moved_checks_[id] = false;
   if (moved_before.empty() && !moved_checks_.empty())
-    return verify_later(1);
+    return verify_later();
   for (auto& id : wrong.unknown_checks)
     tell(task_kind::check_removal, id, 0, tokens_.user);
 }
@@ -259,7 +259,7 @@ void core::send(task work, std::uint64_t first_of_output) {
       compare(); // finds the checks that only the former service had
     else if (is_service && !local_.services.contains(work.id))
       unmark_tags(work.id);
-    unmark_failed({work.what, work.id});
+    failed_.erase({work.what, work.id});
     settle(work.waiters);
     return;
   }

@@ -115,7 +115,7 @@ std::set<std::string> core::adopt_tags(const repairs& wrong, instant now) {
                wrong.is_behind ||
                (former != former_tags_.end() && former->second == tags)) {
       outdated.insert(id);
-      verify_later(1);
+      verify_later();
     } else {
       doubtful_tags_.erase(id);
       instance.definition.service.tags = tags;

@@ -24,7 +24,7 @@ std::optional<backup_entry> parse_label_file(const std::string& name) {
   return label_file_name(entry) == name ? std::optional(entry) : std::nullopt;
 }
 
-// Every release that names the writer of a backup also names its key.
+// A backup whose writer is named has a known key, or none.
 void note_backup_key(const std::string& name,
                      std::map<wall_ns, std::string>& keys) {
   auto fields = split_on(name, '.');

@@ -5,7 +5,7 @@
 //
 // A backup of an enrolled cluster has an empty companion file, whose name is
 // its label. One listing thus describes all backups, even encrypted ones, and
-// the backups keep the names that Consul's tools and older releases know.
+// the backups keep the names that Consul's tools know.
 
 #include "protocol/base/backup_names.hpp"
 
@@ -17,7 +17,7 @@ struct stored_file {
 };
 
 struct backup_label {
-  std::string cluster; // empty: not enrolled, or saved by an older release
+  std::string cluster;          // empty: the backup has no label
   std::uint64_t generation = 0; // of the cluster's keys
   std::string ca;               // the signing CA
   bool operator==(const backup_label&) const = default;
@@ -32,7 +32,7 @@ struct backup_entry {
   wall_ns created_at = 0;
   std::uint64_t bytes = 0;
   backup_label label = {};
-  /// A fingerprint or `no_backup_key`; empty if an older release saved it.
+  /// A fingerprint or `no_backup_key`; empty if no file names it.
   std::string key = {};
 };
 

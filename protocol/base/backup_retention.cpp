@@ -2,6 +2,7 @@
 
 #include "protocol/base/shell_word.hpp"
 #include "protocol/base/strings.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <array>
@@ -38,11 +39,9 @@ void keep_first_of_periods(const backup_times& backups,
 }
 
 std::string marker_digest(std::string_view text, std::size_t digits) {
-  constexpr std::string_view alphabet = "0123456789abcdef";
-  std::string digest;
-  for (auto hash = fnv1a(text); digest.size() < digits; hash >>= 4U)
-    digest += alphabet[hash & 15U];
-  return digest;
+  // The least significant digit comes first in the stored file names.
+  const auto digest = number_to_hex(fnv1a(text));
+  return std::string(digest.rbegin(), digest.rend()).substr(0, digits);
 }
 
 std::string marker_servers(const backup_servers& servers) {

@@ -192,10 +192,6 @@ bool is_query_not_found(std::string_view text) {
   return has_error_head(text, error_texts::query_not_found);
 }
 
-bool is_truncated_archive(std::string_view text) {
-  return text.ends_with("unexpected EOF");
-}
-
 std::string denied_accessor(std::string_view text) {
   text = without_remote_prefix(text);
   if (!text.starts_with(error_texts::denied_accessor))

@@ -1,7 +1,7 @@
 #pragma once
 
 // The errors that code acts on after they have passed between nodes or through
-// the HTTP API, where every release sends only a status and a text. Clients of
+// the HTTP API, which carries only a status and a text. Clients of
 // Consul match these texts too, so none may change.
 //
 // A predicate takes the text as it was received. It matches at the start, since
@@ -69,10 +69,7 @@ bool is_queue_full(std::string_view text);
 error query_not_found();
 bool is_query_not_found(std::string_view text);
 
-// These two end with the text of a library, so they are matched at the end.
-
-/// A snapshot archive has ended early.
-bool is_truncated_archive(std::string_view text);
+/// This one ends with the text of a library, so it is matched at the end.
 bool is_connection_refused(std::string_view text);
 
 } // namespace praetor

@@ -2,6 +2,8 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/utf8.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -201,14 +203,8 @@ std::string hide_private_keys(std::string_view text) {
 
 /// The first character if it reorders text or ends a line; otherwise 0.
 char32_t leading_layout_control(std::string_view text) {
-  if (text.starts_with("\xD8\x9C"))
-    return 0x061C;
-  if (text.size() < 3 || text[0] != '\xE2' || (text[1] & 0xC0) != 0x80 ||
-      (text[2] & 0xC0) != 0x80)
-    return 0;
-  const auto code =
-      static_cast<char32_t>(0x2000 | (text[1] & 0x3F) << 6 | (text[2] & 0x3F));
-  const bool is_control = code == 0x200E || code == 0x200F ||
+  const auto code = decode_rune(text).value;
+  const bool is_control = code == 0x061C || code == 0x200E || code == 0x200F ||
                           (code >= 0x2028 && code <= 0x202E) ||
                           (code >= 0x2066 && code <= 0x2069);
   return is_control ? code : 0;
@@ -217,15 +213,12 @@ char32_t leading_layout_control(std::string_view text) {
 } // namespace
 
 std::string printable(std::string_view text) {
-  constexpr char digits[] = "0123456789abcdef";
   std::string out;
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {
     auto byte = static_cast<unsigned char>(text[i]);
     if (auto code = byte < 0x80 ? 0 : leading_layout_control(text.substr(i))) {
-      out += "\\u";
-      for (int shift : {12, 8, 4, 0})
-        out += digits[(code >> shift) & 15];
+      out += "\\u" + to_hex(code >> 8U) + to_hex(code & 0xFFU);
       i += code < 0x800 ? 1 : 2;
       continue;
     }
@@ -241,7 +234,7 @@ std::string printable(std::string_view text) {
     else if (byte == '\t')
       out += "\\t";
     else if (is_pair || is_control_byte(byte))
-      out += std::string("\\x") + digits[byte >> 4] + digits[byte & 15];
+      out += "\\x" + to_hex(byte);
     else
       out += text[i];
   }

@@ -1,6 +1,7 @@
 #include "protocol/base/uuid.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/utf8.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -24,6 +25,17 @@ std::string to_hex(std::string_view bytes) {
   return digits;
 }
 
+std::string to_hex(unsigned char byte) {
+  return {hex_digits[byte >> 4], hex_digits[byte & 15]};
+}
+
+std::string number_to_hex(std::uint64_t number) {
+  std::string digits(2 * sizeof number, '0');
+  for (auto place = digits.size(); place-- > 0; number >>= 4)
+    digits[place] = hex_digits[number & 15];
+  return digits;
+}
+
 std::string to_uuid(std::string digits) {
   PRAETOR_ASSERT(digits.size() == uuid_bytes - uuid_dashes);
   for (std::size_t dash : {8, 13, 18, 23})
@@ -44,8 +56,9 @@ std::string hex_fault(std::string_view text) {
     return words + " '" + text[at] + "'";
   if (byte < 0xa1 || byte == 0xad)
     return words; // not printable
-  return words + " '" + static_cast<char>(0xc0 | (byte >> 6)) +
-         static_cast<char>(0x80 | (byte & 0x3f)) + "'";
+  words += " '";
+  append_rune(words, byte);
+  return words + "'";
 }
 
 std::string uuid_fault(std::string_view id) {

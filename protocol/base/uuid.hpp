@@ -3,6 +3,7 @@
 // Writes hexadecimal ids, and checks those of sessions, queries and nodes that
 // clients send. Errors are worded as in Consul.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -10,6 +11,9 @@ namespace praetor {
 
 /// The bytes as hexadecimal digits, two lower-case ones for each.
 std::string to_hex(std::string_view bytes);
+std::string to_hex(unsigned char byte);
+/// Sixteen digits, the most significant one first.
+std::string number_to_hex(std::uint64_t number);
 
 /// 32 digits with the dashes of a UUID.
 std::string to_uuid(std::string digits);

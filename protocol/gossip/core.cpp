@@ -191,7 +191,7 @@ void core::handle(std::string_view bytes, const endpoint& from, instant now) {
       return is_for_us(heard, from);
     } else {
       on(heard, from);
-      // Earlier releases name the recipient only in a ping.
+      // The rest of a packet whose ping is for another member is not for us.
       if constexpr (std::is_same_v<Message, ping>)
         return heard.target == name_;
       return true;

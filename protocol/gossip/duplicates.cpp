@@ -92,7 +92,7 @@ status core::reject_duplicates(const push_pull& theirs) {
   return {};
 }
 
-// Members of earlier releases accept a duplicate, so it must stay out itself.
+// A duplicate stays out by itself, even where the other side would accept it.
 status core::check_own_name(const push_pull& theirs) {
   if (members_.size() > 1)
     return {};

@@ -1,8 +1,8 @@
 #pragma once
 
-// What servers of earlier releases cannot read is used once all servers know
-// it, and an operator has had a day to go back to the earlier release. Each
-// server says by a tag since when that is so, as far as it has seen. All of
+// A feature gate holds back what the previous release cannot read, until all
+// servers are upgraded and an operator has had a day to roll them back. Each
+// server says in a tag since when it has seen only upgraded servers. All of
 // them decide alike from these tags, whoever leads and whoever was restarted.
 
 #include "protocol/gossip/messages.hpp"
@@ -24,51 +24,34 @@ struct feature {
 
 using model::feature_id;
 
-/// New formats on the disk and between nodes go here.
+/// One for each release with new formats, because a member's tags have only 512
+/// bytes. A gate goes when no supported server lacks its feature.
 inline constexpr std::array features = {
-    feature{"later-records", "ft_ce", "features_since",
-            "configuration entries and fields of Consul 1.9 and later, "
-            "intermediate certificates of secondary datacenters, and the "
-            "change history"},
-    feature{"current-api", "ft_ca", "current_api_since",
-            "templated policies and other writes of the Consul 1.22 API, and "
-            "Raft snapshots that refer to history files"},
-    feature{"large-restores", "ft_lr", "large_restores_since",
-            "restoring snapshots of more than 256 MiB, and the list of hosts "
-            "in a live migration"},
-    feature{"enrollment", "ft_en", "enrollment_since",
-            "the agent CA, join tokens and hosts of `praetor cluster`"},
-    feature{"policy-templates", "ft_pt", "policy_templates_since",
-            "custom ACL policy templates"},
-    feature{"single-sign-on", "ft_so", "single_sign_on_since",
-            "auth methods of type oidc, and the users of tokens and changes"},
-    feature{"client-limits", "ft_cl", "client_limits_since",
-            "rate limits for tokens and hosts"},
-    feature{"viewer-policy", "ft_vp", "viewer_policy_since",
-            "the ACL policy builtin/viewer"},
-    feature{"local-logins", "ft_ll", "local_logins_since",
-            "auth methods and local tokens in secondary datacenters"},
-    feature{"discovery-rules", "ft_dr", "discovery_rules_since",
-            "PrioritizeByLocality and MinHealthyPercent in config entries"},
-    feature{"floor-decay", "ft_fd", "floor_decay_since",
-            "MinHealthyPercent forgets replaced and surplus instances"},
-    feature{"ephemeral-hosts", "ft_eh", "ephemeral_hosts_since",
-            "ephemeral join tokens, and reusing the names of lost hosts"},
-    feature{"program-templates", "ft_pg", "program_templates_since",
-            "the ACL templates builtin/application, builtin/discovery and "
-            "builtin/registrar, and atomic restores of policies and roles"},
-    feature{"backup-policy", "ft_bp", "backup_policy_since",
-            "one location, schedule and key for the backups of all servers"},
     feature{"release-0.7", "ft_07", "release_0_7_since",
             "the cluster's ID, and everything else that only 0.7.0 and later "
             "can read"},
 };
 
-constexpr const char* tag_of_feature(feature_id id) {
-  return features.at(static_cast<std::size_t>(id)).tag;
-}
+/// The gates of 0.6.0, which every supported server has. A server of that
+/// release closes one for a day if a tag is missing, or its own file after a
+/// rollback.
+inline constexpr auto retired_features =
+    std::to_array<feature>({{.tag = "ft_ce", .file = "features_since"},
+                            {.tag = "ft_ca", .file = "current_api_since"},
+                            {.tag = "ft_lr", .file = "large_restores_since"},
+                            {.tag = "ft_en", .file = "enrollment_since"},
+                            {.tag = "ft_pt", .file = "policy_templates_since"},
+                            {.tag = "ft_so", .file = "single_sign_on_since"},
+                            {.tag = "ft_cl", .file = "client_limits_since"},
+                            {.tag = "ft_vp", .file = "viewer_policy_since"},
+                            {.tag = "ft_ll", .file = "local_logins_since"},
+                            {.tag = "ft_dr", .file = "discovery_rules_since"},
+                            {.tag = "ft_fd", .file = "floor_decay_since"},
+                            {.tag = "ft_eh", .file = "ephemeral_hosts_since"},
+                            {.tag = "ft_pg", .file = "program_templates_since"},
+                            {.tag = "ft_bp", .file = "backup_policy_since"}});
 
-/// The value of a server that never ran an earlier release.
+/// The value of a server whose data began with the feature.
 inline constexpr std::int64_t known_ever = 1;
 /// How long an operator may go back.
 inline constexpr std::int64_t way_back_seconds = 24 * 60 * 60;

@@ -2,7 +2,7 @@
 // other. It may even get the name, as clouds derive that from the address.
 //
 // A packet names its recipient, and a state lists it. Before a member returns
-// to an address, it sends an empty state, which every release answers with its
+// to an address, it sends an empty state, which a member answers with its
 // own, and checks who is there. Explicit joins are not checked.
 
 #include "protocol/base/strings.hpp"
@@ -64,7 +64,7 @@ occupant occupant_of(const alive* expected, const push_pull& caller,
                      const push_pull& callee) {
   const auto* found = expected ? listed_as(callee, expected->name) : nullptr;
   const bool is_namesake = found != nullptr && found->at == expected->at;
-  // The member lists that earlier releases have saved lack the IDs.
+  // A saved member list may lack the IDs.
   if ((is_namesake && (tag_of(expected->tags, "id").empty() ||
                        has_same_tag(*found, *expected, "id"))) ||
       shares_member(caller, callee))

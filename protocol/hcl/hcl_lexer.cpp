@@ -3,6 +3,8 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 
+#include <boost/locale/utf.hpp>
+
 #include <algorithm>
 
 namespace praetor {
@@ -12,26 +14,6 @@ namespace {
 bool is_name_letter(char c) {
   // Bytes above 127 belong to letters of other alphabets.
   return is_letter(c) || c == '_' || static_cast<unsigned char>(c) >= 0x80;
-}
-
-void append_utf8(std::string& out, unsigned code) {
-  PRAETOR_ASSERT(code <= 0x10FFFF);
-  auto put = [&](unsigned byte) { out.push_back(static_cast<char>(byte)); };
-  if (code < 0x80) {
-    put(code);
-  } else if (code < 0x800) {
-    put(0xC0 | code >> 6);
-    put(0x80 | (code & 0x3F));
-  } else if (code < 0x10000) {
-    put(0xE0 | code >> 12);
-    put(0x80 | (code >> 6 & 0x3F));
-    put(0x80 | (code & 0x3F));
-  } else {
-    put(0xF0 | code >> 18);
-    put(0x80 | (code >> 12 & 0x3F));
-    put(0x80 | (code >> 6 & 0x3F));
-    put(0x80 | (code & 0x3F));
-  }
 }
 
 /// The lines without the indentation of the closing mark, if all have it.
@@ -257,8 +239,8 @@ status hcl_lexer::escape(std::string& out) {
     return complain("illegal char escape");
   if (is_byte)
     out.push_back(static_cast<char>(code));
-  else
-    append_utf8(out, code);
+  else // also a surrogate, so that different names stay different
+    boost::locale::utf::utf_traits<char>::encode(code, std::back_inserter(out));
   advance(start + digits);
   return {};
 }

@@ -1,6 +1,7 @@
 #include "protocol/health/agent_report.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <set>
@@ -15,13 +16,12 @@ constexpr std::size_t report_bytes_max = 32 << 10;
 
 // Unlike `printable`, this also rules out invalid UTF-8 and bidirectional text.
 std::string bounded_ascii(std::string_view text, std::size_t bytes_max) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
   for (const unsigned char byte : text.substr(0, bytes_max + 1))
     if (byte == '\n' || byte == '\t')
       out += ' ';
     else if (byte < ' ' || byte > '~')
-      out += {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
+      out += "\\x" + to_hex(byte);
     else
       out += static_cast<char>(byte);
   return out.size() > bytes_max ? out.substr(0, bytes_max - 3) + "..." : out;
@@ -164,7 +164,7 @@ std::optional<agent_report> decode_report(std::string_view stream) {
         {std::min(static_cast<severity>(in.u8()), severity::note), in.bytes(),
          in.bytes(), in.bytes(),
          std::min<std::uint64_t>(in.varint(), UINT32_MAX)});
-  if (!in.at_end()) { // the reports of earlier releases end here
+  if (!in.at_end()) { // the remaining fields are optional
     for (auto& problem : report.problems) {
       problem.subject = in.bytes();
       problem.detail = in.bytes();

@@ -13,7 +13,7 @@
 
 namespace praetor::health {
 
-/// The member tag of releases that send and accept reports.
+/// The tag of a member that sends and accepts reports.
 inline constexpr const char* reports_tag = "hr";
 
 /// Stands for the node names in a problem's text, so that the problems of

@@ -1,6 +1,7 @@
 #include "protocol/health/diagnosis.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/releases.hpp"
 #include "protocol/health/consequences.hpp"
 #include "protocol/health/fleet_diagnosis.hpp"
 #include "protocol/health/member_diagnosis.hpp"
@@ -186,37 +187,35 @@ void judge_blocked_members(const cluster_facts& facts, findings& out) {
                    blocked});
 }
 
-void judge_agent_tokens(const std::vector<member_facts>& members,
-                        findings& out) {
-  std::vector<std::string> trusting, tokenless;
-  bool has_acls = false;
-  for (auto& member : members) {
-    has_acls = has_acls || (member.is_server && member.has_acls);
-    if (member.trusts_agents)
-      trusting.push_back(member.name);
-    if (member.sends_no_tokens)
-      tokenless.push_back(member.name);
-  }
-  if (!has_acls || (trusting.empty() && tokenless.empty()))
-    return;
-  auto problem = trusting.empty()
-                     ? "Registrations and events of " + listed(tokenless) +
-                           " are rejected: their release sends no ACL token."
-                     : "Any member can change the catalog without an ACL token "
-                       "through " +
-                           listed(trusting) + ".";
-  auto advice = tokenless.empty()
-                    ? "No action is needed: the servers require tokens once "
-                      "all known members have rejoined, or after five minutes."
-                    : "Upgrade or remove (praetor force-leave) " +
-                          listed(tokenless) + ".";
-  out.push_back({severity::warning, "acl", problem, advice});
+void judge_unsupported(const std::vector<member_facts>& members,
+                       findings& out) {
+  std::vector<std::string> names;
+  for (const auto& member : members)
+    if (member.is_unsupported)
+      names.push_back(member.name);
+  std::ranges::sort(names);
+  const std::string oldest = oldest_supported_release;
+  if (!names.empty())
+    out.push_back(
+        {severity::error, "versions",
+         "Members run a release older than " + oldest +
+             ", which is not supported beside this one: " + listed(names) + ".",
+         "If the upgraded servers have a leader, upgrade these too. "
+         "Otherwise return all servers to their release and upgrade "
+         "every host to " +
+             oldest +
+             " first, or stop all servers and upgrade them together. "
+             "To remove a member that is gone, run: praetor "
+             "force-leave NAME"});
 }
 
 void judge_releases(const cluster_facts& facts, findings& out) {
   std::vector<std::string> older;
   for (auto& one : facts.agents)
-    if (one.is_older)
+    if (one.is_older &&
+        std::ranges::none_of(facts.members, [&](const auto& member) {
+          return member.name == one.name && member.is_unsupported;
+        }))
       older.push_back(one.name);
   if (!older.empty())
     out.push_back({severity::warning, "versions",
@@ -226,8 +225,8 @@ void judge_releases(const cluster_facts& facts, findings& out) {
   else if (facts.upgrade_seconds)
     out.push_back(
         {severity::note, "versions",
-         "The servers can still be rolled back to the previous release. The "
-         "rollback window " +
+         std::string("The servers can still be rolled back to ") +
+             oldest_supported_release + ". The rollback window " +
              time_until(*facts.upgrade_seconds) + ".",
          "To enable the new features now and give up rollback, run: praetor "
          "operator autopilot set-config -disable-upgrade-migration=true"});
@@ -347,18 +346,6 @@ void judge_clock(const std::string& node, std::int64_t ahead_ms,
          "Enable NTP on that host: timedatectl set-ntp true"});
 }
 
-// One setting may concern many proxies.
-void judge_proxies(const std::vector<proxy_facts>& failing, findings& out) {
-  std::map<std::string, std::vector<std::string>> by_reason;
-  for (auto& proxy : failing)
-    by_reason[proxy.reason].push_back(proxy.id + " on " + proxy.node);
-  for (auto& [reason, names] : by_reason)
-    out.push_back({severity::error, "proxies",
-                   "The proxy configuration of " + listed(names) +
-                       " could not be fully applied: " + reason,
-                   "Correct or remove that setting."});
-}
-
 const char* to_text(severity level) {
   switch (level) {
   case severity::error:
@@ -375,6 +362,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   findings out;
   if (auto sole = find_overriding_problem(facts))
     return {*sole};
+  judge_unsupported(facts.members, out); // it may be why there is no leader
   judge_quorum(facts, out);
   for (const auto& agent : facts.agents) {
     auto first = out.size();
@@ -387,11 +375,9 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_lost_servers(facts, out);
   judge_node_names(facts, out);
   judge_blocked_members(facts, out);
-  judge_agent_tokens(facts.members, out);
   judge_dns(facts.dns, facts.node, out);
   judge_federation(facts.federation, out);
   judge_releases(facts, out);
-  judge_proxies(facts.failing_proxies, out);
   out.insert(out.end(), facts.migration.begin(), facts.migration.end());
   for (auto& peering : facts.peerings)
     judge_peering(peering, out);

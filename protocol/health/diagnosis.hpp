@@ -61,8 +61,7 @@ struct member_facts {
   bool is_server = false;
   bool has_failed = false;
   bool has_acls = false;
-  bool sends_no_tokens = false; // its release sends none with its own requests
-  bool trusts_agents = false;   // a server that accepts such requests
+  bool is_unsupported = false;  // its release is too old for this one
   bool is_sync_blocked = false; // by ACLs
   std::uint64_t bootstrap_expect = 0;
   std::string server_address = {};
@@ -79,13 +78,6 @@ struct backup_facts {
   std::optional<std::uint64_t> age_seconds; // of the last good one
   std::string failure; // why the latest attempt failed; empty: it did not
   std::uint64_t interval_seconds = 0; // 0: the leader does not report it
-};
-
-/// A proxy that has rejected its configuration, or lacks a setting.
-struct proxy_facts {
-  std::string id;
-  std::string node;
-  std::string reason;
 };
 
 struct peering_facts {
@@ -130,13 +122,12 @@ struct cluster_facts {
   backup_facts backups;
   dns_facts dns;
   federation_facts federation;
-  std::vector<proxy_facts> failing_proxies;
   std::vector<peering_facts> peerings;
   std::set<std::string> export_consumers; // the peers in `exported-services`
   std::vector<finding> failures;          // of services, nodes and the setup
   std::vector<finding> migration;         // about a live migration from Consul
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
-  /// Until features are used that older releases cannot read; absent: they are.
+  /// Until the last feature gate opens; absent: none is waiting.
   std::optional<std::int64_t> upgrade_seconds;
   std::vector<failed_read> failed_reads;
 };
@@ -169,8 +160,6 @@ std::string listed(const std::vector<std::string>& names);
 void judge_host(const agent_facts& agent, std::vector<finding>& out);
 void judge_clock(const std::string& node, std::int64_t ahead_ms,
                  std::vector<finding>& out);
-void judge_proxies(const std::vector<proxy_facts>& failing,
-                   std::vector<finding>& out);
 
 /// The errors first, then the warnings, then the notes.
 std::vector<finding> diagnose(const cluster_facts& facts);

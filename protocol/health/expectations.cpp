@@ -1,5 +1,6 @@
 #include "protocol/health/expectations.hpp"
 
+#include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
 
 #include <algorithm>
@@ -75,6 +76,18 @@ std::size_t examined_body_bytes(const model::text_pattern& pattern) {
   return std::min(examined_body_bytes_max,
                   body_match_steps_max /
                       std::max<std::size_t>(pattern.cost(), 1));
+}
+
+probe_result http_result(std::string_view method, std::string_view url,
+                         int code, std::string_view status,
+                         std::string_view body) {
+  std::string text("HTTP ");
+  text.append(method).append(" ").append(public_url(url)).append(": ");
+  text.append(status).append(" Output: ").append(body);
+  return {code >= 200 && code < 300 ? model::check_status::passing
+          : code == 429             ? model::check_status::warning
+                                    : model::check_status::critical,
+          std::move(text)};
 }
 
 probe_result apply_expectations(const http_expectations& expected, int code,

@@ -38,6 +38,12 @@ struct body_verdict {
   std::size_t truncated_at = 0; // 0: the whole body was examined
 };
 
+/// The result by the response's code: 2xx is passing, 429 a warning. Its output
+/// is like "HTTP GET http://127.0.0.1/: 404 Not Found Output: nothing here".
+probe_result http_result(std::string_view method, std::string_view url,
+                         int code, std::string_view status,
+                         std::string_view body);
+
 /// Amends `usual`, the result that the response has without expectations.
 probe_result apply_expectations(const http_expectations& expected, int code,
                                 const body_verdict& body, probe_result usual);

@@ -19,7 +19,7 @@ struct fleet_summary {
   std::vector<problem_group> groups;
   std::uint64_t examined = 0;
   // The members that were not examined:
-  std::vector<std::string> older;   // their release sends no reports
+  std::vector<std::string> older;   // they lack `reports_tag`
   std::vector<std::string> pending; // their first report is not overdue yet
   std::vector<std::string> silent;
   bool is_filtered = false; // ACLs hide some members

@@ -229,9 +229,6 @@ void judge_coverage(const cluster_facts& facts, std::vector<finding>& out) {
       "can reach the servers' gossip port over TCP.");
   add(severity::note, facts.fleet.pending, "they have not reported yet",
       "Run doctor again shortly.");
-  add(severity::note, facts.fleet.older,
-      "they or the queried server run an older release",
-      "Upgrade, or run doctor on those hosts.");
   add(severity::note, facts.unexamined, "the token may not read them",
       "Use a token with operator = \"read\" and peering = \"read\".");
   if (facts.is_local_only)

@@ -3,6 +3,7 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -141,10 +142,8 @@ std::string system_error_text(int number) {
 }
 
 std::string quote(std::string_view text) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out = "\"";
   for (char c : text) {
-    auto byte = static_cast<unsigned char>(c);
     if (c == '"' || c == '\\')
       (out += '\\') += c;
     else if (c == '\n')
@@ -154,7 +153,7 @@ std::string quote(std::string_view text) {
     else if (c == '\t')
       out += "\\t";
     else if (is_control(c))
-      ((out += "\\x") += digits[byte >> 4]) += digits[byte & 15];
+      out += "\\x" + to_hex(c);
     else
       out += c;
   }

@@ -90,13 +90,6 @@ modify_index index_after_loss(modify_index newest, wall_ns now,
   return by_clock > newest ? by_clock : newest + step_without_clock;
 }
 
-std::string format_identifier(std::uint64_t number) {
-  std::string bytes;
-  byte_writer(bytes).u64(number);
-  std::ranges::reverse(bytes);
-  return to_hex(bytes);
-}
-
 std::string encode_cluster_identity(const cluster_identity& identity) {
   return archive::written(
       [&](archive::writer& out) { identity_fields(out, identity); });

@@ -71,9 +71,6 @@ modify_index index_after_loss(modify_index newest, wall_ns now,
 /// The `index_origin` of a cluster that has reached this index by now.
 wall_ns index_origin_of(modify_index newest, wall_ns now);
 
-/// Sixteen hexadecimal digits, as operators see an ID or a generation.
-std::string format_identifier(std::uint64_t number);
-
 std::string encode_cluster_identity(const cluster_identity& identity);
 result<cluster_identity> decode_cluster_identity(std::string_view bytes);
 

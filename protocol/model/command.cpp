@@ -319,40 +319,29 @@ constexpr auto command_table = [] {
       tagged<coordinate_update>(
           14, {ungated, unfenced, rare_request, "fsm.coordinate.batch-update"}),
       tagged<acl_change>(20,
-                         {acl_gate, change_fence, "acl.apply", change_timer}),
-      tagged<keys_restore>(
-          30, {needs<later_records>, fenced, rare_request, "fsm.kvs"}),
-      tagged<journal_note>(
-          31, {needs<later_records>, unfenced, rare_request, untimed}),
-      tagged<mesh_command>(
-          40, {mesh_gate, change_fence, rare_request, change_timer}),
-      tagged<peering_command>(
-          43, {needs<current_api>, unfenced, rare_request, untimed}),
-      tagged<migration_command>(
-          45, {migration_gate, unfenced, rare_request, untimed}),
-      tagged<enrollment_command>(
-          47, {needs<enrollment>, unfenced, rare_request, untimed}),
+                         {ungated, change_fence, "acl.apply", change_timer}),
+      tagged<keys_restore>(30, {ungated, fenced, rare_request, "fsm.kvs"}),
+      tagged<journal_note>(31, {ungated, unfenced, rare_request, untimed}),
+      tagged<mesh_command>(40,
+                           {ungated, change_fence, rare_request, change_timer}),
+      tagged<peering_command>(43, {ungated, unfenced, rare_request, untimed}),
+      tagged<migration_command>(45, {ungated, unfenced, rare_request, untimed}),
+      tagged<enrollment_command>(47,
+                                 {ungated, unfenced, rare_request, untimed}),
       tagged<kv_operation, extended_form>(
-          50, {ttl_gate, fenced, "kvs.apply", "fsm.kvs"}),
+          50, {ungated, fenced, "kvs.apply", "fsm.kvs"}),
       tagged<session_create, extended_form>(
-          51, {ttl_gate, fenced, "session.apply", "fsm.session"}),
-      // A TTL that has started keeps working if its gate closes again.
+          51, {ungated, fenced, "session.apply", "fsm.session"}),
       tagged<session_renew>(52, {ungated, fenced, rare_request, untimed}),
       tagged<end_overdue>(53, {ungated, fenced, rare_request, untimed}),
-      tagged<client_limit_set>(
-          54, {client_limit_gate, unfenced, rare_request, untimed}),
-      tagged<reap_mesh_indexes>(
-          55, {client_limit_gate, unfenced, rare_request, untimed}),
-      tagged<login_home_set>(
-          56, {needs<local_logins>, unfenced, rare_request, untimed}),
-      tagged<floor_expire>(
-          57, {needs<discovery_rules>, unfenced, rare_request, untimed}),
-      tagged<floor_shrink>(
-          58, {needs<floor_decay>, unfenced, rare_request, untimed}),
-      tagged<backup_policy_set>(
-          61, {needs<backup_policy>, unfenced, rare_request, untimed}),
+      tagged<client_limit_set>(54, {ungated, unfenced, rare_request, untimed}),
+      tagged<reap_mesh_indexes>(55, {ungated, unfenced, rare_request, untimed}),
+      tagged<login_home_set>(56, {ungated, unfenced, rare_request, untimed}),
+      tagged<floor_expire>(57, {ungated, unfenced, rare_request, untimed}),
+      tagged<floor_shrink>(58, {ungated, unfenced, rare_request, untimed}),
+      tagged<backup_policy_set>(61, {ungated, unfenced, rare_request, untimed}),
       tagged<acl_change, extended_form>(
-          62, {acl_gate, change_fence, "acl.apply", change_timer}),
+          62, {ungated, change_fence, "acl.apply", change_timer}),
       // Only generation zero waits for the gate; see `note_generation`.
       tagged<generation_begin>(63, {ungated, unfenced, rare_request, untimed}),
       tagged<history_erase>(
@@ -424,9 +413,9 @@ status decode_command(std::string_view bytes, command& into) {
   auto tag = r.in.u8();
   auto row = std::ranges::find(command_table, tag, &command_row::tag);
   if (row == command_table.end())
-    return fail(errc::corrupt, "command: unknown tag " + std::to_string(tag) +
-                                   "; the highest known tag is " +
-                                   std::to_string(command_table.back().tag));
+    return r.failed() ? fail(errc::corrupt, "command: it is empty")
+                      : fail(errc::unsupported,
+                             "command: unknown tag " + std::to_string(tag));
   row->read(r, into);
   if (r.failed())
     return fail(errc::corrupt, "command: a field is truncated or out of range");

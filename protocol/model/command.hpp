@@ -284,7 +284,7 @@ struct restored_key {
 };
 
 /// Makes a key, or a tree of keys, what it was at an earlier index. Locks stay
-/// with their holders. Servers of the first release cannot read it.
+/// with their holders.
 struct keys_restore {
   std::string name; // of the key, or what the names of the tree begin with
   bool is_tree = false;

@@ -1,8 +1,5 @@
 #include "protocol/model/command_traits.hpp"
 
-#include "protocol/model/acl/acl_gate.hpp"
-#include "protocol/model/acl/builtin_policies.hpp"
-#include "protocol/model/discovery/rules.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 
 #include <algorithm>
@@ -78,80 +75,13 @@ change_row row_of_content(const command& proposed) {
 } // namespace
 
 error closed_gate_error() {
-  return fail(errc::unavailable, "a server runs an older release that cannot "
-                                 "store this entry: upgrade all servers first");
+  return fail(errc::unavailable,
+              "this write is not available until 24 hours after the last "
+              "server is upgraded (see 'praetor operator features')");
 }
 
-status ungated(command& /*proposed*/, feature_set /*enabled*/) {
+status ungated(feature_set /*enabled*/) {
   return {};
-}
-
-status ttl_gate(command& /*proposed*/, feature_set enabled) {
-  if (enabled.allows(feature_id::later_records))
-    return {};
-  return fail(errc::unavailable,
-              "key TTLs and ExactTTL are not available until 24 hours after "
-              "the last server is upgraded (see 'praetor operator "
-              "features'): upgrade all servers first");
-}
-
-status client_limit_gate(command& /*proposed*/, feature_set enabled) {
-  if (enabled.allows(feature_id::client_limits))
-    return {};
-  return fail(errc::unavailable,
-              "rate limits require the client-limits feature (see 'praetor "
-              "operator features'): upgrade all servers first");
-}
-
-status acl_gate(command& proposed, feature_set enabled) {
-  auto& change = std::get<acl_change>(proposed);
-  // Only the comparison of the server that planned the change then remains.
-  if (!enabled.allows(feature_id::program_templates))
-    change.cas = 0;
-  if (auto ok =
-          pass_sign_on_gate(change, enabled.allows(feature_id::single_sign_on));
-      !ok)
-    return ok;
-  if (!enabled.allows(feature_id::later_records) && is_of_later_release(change))
-    return closed_gate_error();
-  if (const auto* put = std::get_if<acl_policy_put>(&change.what);
-      put && put->policy.id == viewer_policy_id &&
-      !enabled.allows(feature_id::viewer_policy))
-    return closed_gate_error();
-  if (!enabled.allows(feature_id::policy_templates) && writes_template(change))
-    return template_gate_closed();
-  return pass_acl_gate(change, enabled.allows(feature_id::current_api));
-}
-
-status mesh_gate(command& proposed, feature_set enabled) {
-  if (enabled.blocked == 0)
-    return {};
-  auto& bytes = std::get<mesh_command>(proposed).change;
-  auto change = decode_change(bytes);
-  if (!change)
-    return change.failure();
-  if (!enabled.allows(feature_id::later_records) &&
-      is_of_later_release(*change))
-    return closed_gate_error();
-  if (const auto* put = std::get_if<config_put>(&*change);
-      put && has_discovery_rule(&put->entry) &&
-      !enabled.allows(feature_id::discovery_rules))
-    return fail(errc::unavailable,
-                "PrioritizeByLocality and MinHealthyPercent require the "
-                "discovery-rules feature (see 'praetor operator features'): "
-                "upgrade all servers, and wait for its gate to open");
-  if (enabled.allows(feature_id::current_api))
-    return {};
-  auto ok = adapt_to_older_servers(*change);
-  if (ok)
-    bytes = encode_change(*change);
-  return ok;
-}
-
-// A migration that has started must be able to finish or roll back.
-status migration_gate(command& proposed, feature_set enabled) {
-  bool starts = std::get<migration_command>(proposed).expected == 0;
-  return starts ? needs<feature_id::current_api>(proposed, enabled) : status();
 }
 
 bool fenced(const command& /*proposed*/) {

@@ -7,9 +7,8 @@
 
 namespace praetor::model {
 
-/// Rejects a command that some server could not apply, or adapts it so that all
-/// servers apply it alike.
-using command_gate = status (*)(command&, feature_set);
+/// Rejects a command that some server could not apply.
+using command_gate = status (*)(feature_set);
 
 /// Whether a command writes data that has a single home during a migration.
 /// The log is applied with it, so it must never change for a released command.
@@ -47,15 +46,10 @@ bool writes_homed_data(const command& proposed);
 /// The values that the rows choose from.
 namespace traits {
 
-status ungated(command& proposed, feature_set enabled);
-status ttl_gate(command& proposed, feature_set enabled);
-status client_limit_gate(command& proposed, feature_set enabled);
-status acl_gate(command& proposed, feature_set enabled);
-status mesh_gate(command& proposed, feature_set enabled);
-status migration_gate(command& proposed, feature_set enabled);
+status ungated(feature_set enabled);
 error closed_gate_error();
 template <feature_id Feature>
-status needs(command& /*proposed*/, feature_set enabled) {
+status needs(feature_set enabled) {
   return enabled.allows(Feature) ? status() : closed_gate_error();
 }
 

@@ -70,7 +70,7 @@ struct service_definition {
                          const service_definition&) = default;
 };
 
-/// Whether the check uses a field that Consul and earlier releases lack.
+/// Whether the check uses a field that Consul lacks.
 inline bool has_extensions(const check_definition& definition) {
   return !definition.expect_status.empty() || !definition.expect_body.empty() ||
          !definition.tags_when_passing.empty();

@@ -8,20 +8,6 @@ namespace praetor::model {
 
 /// A position in `gossip::features`.
 enum class feature_id : std::uint8_t {
-  later_records,
-  current_api,
-  large_restores,
-  enrollment,
-  policy_templates,
-  single_sign_on,
-  client_limits,
-  viewer_policy,
-  local_logins,
-  discovery_rules,
-  floor_decay,
-  ephemeral_hosts,
-  program_templates,
-  backup_policy,
   release_0_7, // everything new that release 0.7.0 stores
 };
 

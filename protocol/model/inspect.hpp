@@ -11,7 +11,7 @@ namespace praetor {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, error& x) {
-  // Earlier releases cannot decode the cause.
+  // The cause is not part of the wire format.
   auto& [code, text, local_cause] = x;
   return f(code, text);
 }

@@ -1,7 +1,7 @@
 // The format: a version (1 byte: 1), whether the node left (0 or 1), the number
 // of members (a varint), and for each its name, host and port (a varint).
 // The node ID and a zero byte precede the name, and a zero byte follows that of
-// a client agent. Earlier releases ignore them there.
+// a client agent. A file may lack both.
 
 #include "protocol/model/known_members.hpp"
 

@@ -19,7 +19,7 @@ struct known_member {
   std::string name;
   std::string host;
   std::uint16_t port = 0;
-  std::string id = {};    // empty if an earlier release has saved the member
+  std::string id = {};    // empty if the file lacks it
   bool is_client = false; // likewise false
   friend bool operator==(const known_member&, const known_member&) = default;
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-// Fields of later releases in records whose bytes are settled. The log and
+// Further fields of records whose stored layout is fixed. The log and
 // snapshots have them as entries of a map of the user's, under names that no
 // user can give, or at the end of a text: a server that does not know them
 // keeps them.

@@ -13,7 +13,7 @@ void set_later_member(std::string& object, std::string_view name,
                       std::string_view json);
 
 /// Interval, Timeout, ExposedPort and PeerName of a check are stored with its
-/// definition, where earlier releases preserve them. The API shows them in the
+/// definition. The API shows them in the
 /// check itself.
 bool is_check_level_member(std::string_view name);
 

@@ -22,8 +22,6 @@ constexpr std::uint8_t version = 2;
 enum class local_tag : std::uint8_t { service = 1, check, expiries, results };
 
 // Set in the tag of a record that is followed by the extensions of its checks.
-// Earlier releases reject only these records, instead of running a check with
-// another meaning.
 constexpr std::uint8_t extended_tag_bit = 0x40;
 
 template <class Archive, is_a<check_definition> T>

@@ -55,7 +55,7 @@ struct kept_local {
   kept_expiries expiries;
   /// The agent stopped a short time ago, and the host has not rebooted since.
   bool has_run_recently = false;
-  /// Nothing if the previous run did not save them, as releases to 0.5.0.
+  /// Nothing if the previous run did not save them.
   std::optional<saved_results> results = {};
   /// The IDs of the services whose tags no server has acknowledged.
   std::vector<std::string> unsynced_tags = {};

@@ -137,7 +137,7 @@ status check_targets(const service_query& wanted) {
     auto names = target.peer + target.datacenter;
     if (names.find_first_of("\1\2") != names.npos)
       return bad_input("Failover.Targets cannot contain control characters");
-    // Earlier releases would evaluate the packed text, and might reject it.
+    // The stored form packs such a target into one text.
     if (!target.peer.empty() && names.find('$') != names.npos)
       return bad_input("Failover.Targets with a Peer cannot use interpolation");
   }

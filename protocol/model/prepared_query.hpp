@@ -79,13 +79,11 @@ status check_query(const prepared_query& query);
 status check_targets(const service_query& wanted);
 
 /// The log and snapshots store the targets in the list of datacenters, after a
-/// marker. Earlier releases skip the marker and the peers as unknown
-/// datacenters, so they store the same bytes and fail over in the same order.
+/// marker.
 query_failover pack_targets(query_failover failover);
 void unpack_targets(query_failover& failover);
 
-/// The log and snapshots store `Peer` as a suffix of the service name, for
-/// which earlier releases find no instances.
+/// The log and snapshots store `Peer` as a suffix of the service name.
 std::string pack_service_peer(const service_query& wanted);
 void unpack_service_peer(service_query& wanted);
 

@@ -26,8 +26,7 @@ struct roster {
   friend bool operator==(const roster&, const roster&) = default;
 };
 
-/// Changes nothing but the journal. Servers of the first release cannot read
-/// it.
+/// Changes nothing but the journal.
 struct journal_note {
   roster now;
   bool is_kept = true; // false: the journal ends, as the leader's settings say

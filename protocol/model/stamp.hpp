@@ -1,8 +1,8 @@
 #pragma once
 
 // What an entry of the log says beside its command: when it was proposed, and
-// for whom. The journal of changes keeps both. Servers of the first release
-// cannot read such an entry, so none is written while one of them may be there.
+// for whom. The journal of changes keeps both. A leader without a journal
+// writes entries without a stamp.
 
 #include "protocol/base/result.hpp"
 #include "protocol/base/wall_time.hpp"

@@ -8,9 +8,8 @@
 // first of each node. A rejection names a valid fence, with which the agent
 // repeats the commands that it still waits for.
 //
-// A fence travels in place of the time of the command's stamp. Leaders of
-// earlier releases take it for a wrong clock and replace it, so it needs no
-// feature gate of its own.
+// A fence travels in place of the time of the command's stamp. The leader
+// replaces it with its own time.
 
 #include "protocol/base/result.hpp"
 

@@ -19,7 +19,8 @@ public:
   /// an index.
   static constexpr span add_spacing = std::chrono::milliseconds(250);
   static constexpr span catch_up_spacing = std::chrono::milliseconds(20);
-  /// How often a server that sends no notices is asked again.
+  /// A server sends no notices during a live migration. It is then asked again
+  /// this often.
   static constexpr span unsupported_pause = std::chrono::seconds(30);
 
   explicit follower(std::uint64_t seed) : chance_(seed) {}

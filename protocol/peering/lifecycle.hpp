@@ -20,7 +20,7 @@ inline constexpr span takeover_wait = std::chrono::seconds(15);
 bool is_takeover(const model::peering& record, const hello& greeting);
 
 /// A new secret that proves, without revealing it, which one the dialer has
-/// stored. To an acceptor of an earlier release it is an ordinary secret.
+/// stored.
 std::string next_stream_secret(const std::string& previous,
                                const std::string& random);
 

@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <charconv>
 
@@ -34,12 +35,7 @@ std::uint64_t child_generation(std::uint64_t parent,
 void append_generation(node_id& recipient, std::uint64_t generation) {
   if (generation == 0)
     return;
-  const auto start = recipient.size();
-  recipient.resize(start + 1 + generation_digits, generation_separator);
-  for (auto place = recipient.size() - 1; place > start; --place) {
-    recipient[place] = "0123456789abcdef"[generation % generation_base];
-    generation /= generation_base;
-  }
+  recipient.append(1, generation_separator).append(number_to_hex(generation));
 }
 
 std::uint64_t take_generation(node_id& recipient) {

@@ -1,6 +1,7 @@
 #include "protocol/tracing/context.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/uuid.hpp"
 
 namespace praetor::tracing {
 namespace {
@@ -10,11 +11,6 @@ constexpr std::string_view own_version = "00";
 constexpr std::string_view is_kept = "01"; // the flag "sampled"
 /// "00-", a trace, "-", a span, "-", and flags.
 constexpr std::size_t header_size = 3 + 2 * digits_of_id + 1 + digits_of_id + 3;
-
-void append_hex(std::string& out, std::uint64_t id) {
-  for (int shift = 60; shift >= 0; shift -= 4)
-    out += "0123456789abcdef"[id >> shift & 0xF];
-}
 
 // Small letters alone are valid.
 std::optional<std::uint64_t> read_hex(std::string_view text) {
@@ -63,14 +59,14 @@ std::string to_traceparent(const context& from) {
 
 std::string trace_text(const context& from) {
   std::string out;
-  append_hex(out, from.trace_high);
-  append_hex(out, from.trace_low);
+  out += number_to_hex(from.trace_high);
+  out += number_to_hex(from.trace_low);
   return out;
 }
 
 std::string span_text(std::uint64_t id) {
   std::string out;
-  append_hex(out, id);
+  out += number_to_hex(id);
   return out;
 }
 

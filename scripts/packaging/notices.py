@@ -23,6 +23,8 @@ COMMON = re.compile(r"/usr/share/common-licenses/([A-Za-z0-9.+-]*[A-Za-z0-9])")
 # The Boost Software License asks for no notice with compiled programs, and the
 # text for all of Boost has two megabytes.
 NOTHING_ASKED = re.compile(r"boost")
+# The Debian packages whose scripts are in the web UI.
+WEB_UI_PACKAGES = ["node-diff", "node-js-yaml"]
 HEADER = """\
 praetor contains parts of these libraries, or comes with them. The package URL
 of each names the Debian or conda-forge package that has its source.
@@ -82,7 +84,8 @@ def components_of(program: str, *parts: str) -> list[Component]:
     if (tree / "manifest.json").exists() and (tree / "lib/praetor").exists():
         manifests = [tree / "manifest.json", *map(pathlib.Path, parts)]
         return [one for manifest in manifests for one in listed(manifest)]
-    return [installed(one) for one in packages_of([*linked(program), *parts])]
+    packages = [*packages_of([*linked(program), *parts]), *WEB_UI_PACKAGES]
+    return [installed(one) for one in packages]
 
 
 def render(components: list[Component]) -> bytes:

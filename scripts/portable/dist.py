@@ -24,10 +24,13 @@ STATIC = {
     "boost": ("libboost1.81-dev", "boost1.81", "BSL-1.0"),
     "caf": ("libcaf-dev", "actor-framework", "BSD-3-Clause OR BSL-1.0"),
     "fmt": ("libfmt-dev", "fmtlib", "MIT"),
+    "libsodium": ("libsodium-dev", "libsodium", "ISC"),
     "libuv": ("libuv1-dev", "libuv1", "MIT"),
     "re2": ("libre2-dev", "re2", "BSD-3-Clause"),
     "spdlog": ("libspdlog-dev", "spdlog", "MIT"),
 }
+# The host's packages whose scripts are in the web UI, and their licenses.
+WEB_UI = {"node-diff": "BSD-3-Clause", "node-js-yaml": "MIT"}
 GLIBC_FILE = re.compile(r"ld-linux-.*|lib(c|dl|m|pthread|rt)\.so\.\d")
 PAGE_BYTES_MAX = {"x86_64": 4096, "aarch64": 65536}
 
@@ -139,7 +142,8 @@ class Dist:
         root = self.toolchain.root
         versions = json.loads((root / "versions.json").read_text())
         compiler = self.toolchain.compiler
-        versions[compiler] = output("dpkg-query", "-Wf${Version}", compiler)
+        for package in compiler, *WEB_UI:
+            versions[package] = output("dpkg-query", "-Wf${Version}", package)
 
         def fields(
             name: str, package: str, source: str, spdx: str
@@ -157,6 +161,9 @@ class Dist:
         for name, (package, source, spdx) in STATIC.items():
             text = root / f"debian/usr/share/doc/{package}/copyright"
             self.add(fields(name, package, source, spdx), [text], [])
+        for package, spdx in WEB_UI.items():
+            text = Path("/usr/share/doc", package, "copyright")
+            self.add(fields(package, package, package, spdx), [text], [])
         text = root / "curl/COPYING"
         curl = fields("curl", package="curl", source="curl", spdx="curl")
         self.add(curl, [text], ["libcurl.so.4"])

@@ -49,6 +49,7 @@ DEBIAN_PACKAGES = [
     "libfmt-dev",
     "libre2-9",  # has the copyright file
     "libre2-dev",
+    "libsodium-dev",
     "libspdlog-dev",
     "libuv1-dev",
 ]
@@ -57,6 +58,7 @@ PKG_CONFIG = {
     "libcrypto": "Libs: -lcrypto",
     "libcurl": "Libs: -lcurl",
     "libnghttp2": "Libs: -lnghttp2",
+    "libsodium": "Libs: -lsodium",
     "libssl": "Libs: -lssl",
     "libuv": "Libs: -luv_a",
     "re2": "Libs: -lre2",

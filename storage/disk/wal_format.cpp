@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <memory>
 
@@ -27,12 +28,7 @@ std::uint32_t header_crc(const batch_place& place, std::string_view header) {
 } // namespace
 
 std::string segment_name(log_index first) {
-  constexpr std::string_view hex = "0123456789abcdef";
-  std::string name(index_digits, '0');
-  auto rest = first.value;
-  for (auto i = index_digits; i-- > 0; rest >>= 4)
-    name[i] = hex[rest & 0xF];
-  return name.append(segment_suffix);
+  return number_to_hex(first.value).append(segment_suffix);
 }
 
 std::optional<log_index> parse_segment_name(std::string_view name) {

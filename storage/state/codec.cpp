@@ -122,10 +122,6 @@ void state_encoder::advance() {
 
 void state_encoder::add_begin() {
   begin_fields begin;
-  auto lasts = [](const kv_table& shard) { return shard.limits().empty(); };
-  if (!what_.journal.is_kept() && what_.session_limits.empty() &&
-      std::ranges::all_of(what_.shards, lasts))
-    begin.version = released_stream_version;
   if (journal_.refers_to_files())
     begin.version = local_stream_version;
   begin.applied = what_.applied;
@@ -361,11 +357,12 @@ status state_decoder::take_begin(std::string_view body) {
   // The version comes first, because another version may have other fields.
   auto version = byte_reader(body).varint();
   auto known = journal_.has_source() ? local_stream_version : stream_version;
-  if (version < 1 || version > known)
+  if (version < oldest_stream_version || version > known)
     return fail(errc::unsupported, "state: unsupported format version " +
                                        std::to_string(version) +
-                                       "; this release reads versions 1 to " +
-                                       std::to_string(known));
+                                       "; this release reads versions " +
+                                       std::to_string(oldest_stream_version) +
+                                       " to " + std::to_string(known));
   auto begin = decode<begin_fields>(body);
   if (!begin)
     return begin.failure();

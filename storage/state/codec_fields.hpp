@@ -9,14 +9,12 @@ namespace praetor::storage {
 
 namespace archive = model::archive;
 
-/// The version of the stream, in its first record. Version 1 had no prepared
-/// queries and no restores, version 2 no coordinates, version 3 no journal and
-/// nothing that ends exactly; all can still be read.
+/// The version of the stream, in its first record.
 inline constexpr std::uint64_t stream_version = 4;
 /// A stream that refers to history files. It never leaves its server.
 inline constexpr std::uint64_t local_stream_version = 5;
-/// A state that needs no more is written so that the first release reads it.
-inline constexpr std::uint64_t released_stream_version = 3;
+/// A stream of this version has no journal and no TTLs.
+inline constexpr std::uint64_t oldest_stream_version = 3;
 
 struct begin_fields {
   std::uint64_t version = stream_version;
@@ -34,12 +32,7 @@ void fields(Archive& a, T& x) {
   auto& [nodes, services, checks, sessions, last_extinction, coordinates] =
       catalog;
   in_order(a, version, applied, keys_changed, nodes, services, checks, sessions,
-           last_extinction);
-  if (version < 2)
-    return;
-  in_order(a, queries, ahead, restored);
-  if (version >= 3)
-    a.number(coordinates);
+           last_extinction, queries, ahead, restored, coordinates);
 }
 
 /// A part of a restore in progress.

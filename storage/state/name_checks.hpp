@@ -1,8 +1,7 @@
 #pragma once
 
 // Rejects names that contain a separator of the stored formats, before a
-// command is proposed. Servers of earlier releases do not escape the zero byte
-// in catalog keys, so a name with one would address another record there.
+// command is proposed.
 
 #include "storage/state/catalog/catalog_table.hpp"
 

@@ -111,7 +111,7 @@ inline modify_index newest_index(const state& of) {
 }
 
 /// The compressed bytes of a restore that a state retains until the last part
-/// arrives. A larger restore requires the feature `large-restores`.
+/// arrives.
 inline constexpr std::size_t restore_bytes_max = std::size_t{256} << 20;
 
 /// One part of it, small enough that its log entry does not delay others.

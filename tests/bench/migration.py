@@ -68,12 +68,8 @@ def await_mirror(migration):
 
 
 def start(migration):
-    def attempt():
-        output = migrate(migration, "start", f"-consul-token={CONSUL_TOKEN}",
-                         f"{migration.consul.address}:{HTTP_PORT}")
-        return "current-api" not in output.err and output
-
-    until("the feature current-api is enabled", attempt).ok()
+    migrate(migration, "start", f"-consul-token={CONSUL_TOKEN}",
+            f"{migration.consul.address}:{HTTP_PORT}").ok()
     await_mirror(migration)
 
 

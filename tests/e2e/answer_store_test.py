@@ -4,7 +4,7 @@ every form of lookup from them."""
 
 from acl_setup import AS_ROOT
 from cluster import Cluster
-from node import Node, Skipped, check, contains, equal, main, test, until
+from node import Node, check, contains, equal, main, test, until
 from outage_setup import (
     ACL,
     ADDRESS,
@@ -221,16 +221,14 @@ def reverse(binary, home):
 
 
 @test("the saved answers of a release load", extended=True)
-def released_file(binary, home, old_release):
-    server = start_server(old_release, home)
-    client = start_client(old_release, home, server)
+def released_file(binary, home, released):
+    server = start_server(released, home)
+    client = start_client(released, home, server)
     paths = f"{DB}?passing=1&stale", "/v1/catalog/service/db?cached"
     wanted = [client.get(path) for path in paths]
     addresses(client, "db")
     server.kill()
     client.stop()
-    if not (home / "worker/last-answers").exists():
-        raise Skipped("this release saves no answers")
     client.binary = binary
     relaunch(client)
     equal([client.get(path) for path in paths], wanted)

@@ -4,7 +4,7 @@
 import os
 
 from enrolled import Host
-from node import check, contains, equal, has_enrollment, main, run, test, until
+from node import check, contains, equal, main, run, test, until
 
 
 def stored(server):
@@ -93,8 +93,6 @@ def damaged(binary):
 
 @test("an upgrade copies the backups of every former leader", extended=True)
 def upgrade(binary, released):
-    if not has_enrollment(released):
-        return
     first = Host(released, "s1").start()
     (name,) = until("a backup", lambda: stored(first))
     token = first.new_token("server")["Token"]

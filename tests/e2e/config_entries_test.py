@@ -20,7 +20,6 @@ def source(name, precedence=9):
             "Type": "consul"}
 
 
-# Every release with the later-records feature accepts these.
 ENTRIES = [
     entry("proxy-defaults", "global", **EMPTY, Config={"protocol": "grpc"},
           AccessLogs={"Enabled": True}, EnvoyExtensions=[

@@ -3,9 +3,11 @@
 that it does nothing, and `validate` says what the agent would do."""
 
 import os
+import socket
 import time
 
-from node import check, contains, equal, main, Node, run, test, until
+from node import (check, contains, equal, main, Node, run, Skipped, test,
+                  until)
 
 SIDECAR = """
 service {
@@ -70,6 +72,30 @@ def one_line(binary, home):
              "syslog_facility: invalid syslog facility: odd")
     contains(refusal(binary, connect={"ca_config": {"cluster_id": "odd"}}),
              "not a valid UUID: odd")
+
+
+@test("the log reaches syslog, and a stuck daemon stops nothing", extended=True)
+def syslog(binary, home):
+    # The agent gets a /dev of its own, so the machine's daemon hears nothing.
+    if run("unshare", "--mount", "true").code != 0:
+        raise Skipped("this user cannot create a mount namespace")
+    devices = home / "dev"
+    devices.mkdir()
+    (devices / "null").touch()
+    node = Node(binary, config={"enable_syslog": True,
+                                "syslog_facility": "local3"})
+    node.command = lambda command=node.command: [
+        "unshare", "--mount", "sh", "-c", 'mount --bind /dev/null "$0/null" &&'
+        ' mount --rbind "$0" /dev && exec "$@"', devices, *command()]
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as daemon:
+        daemon.bind(str(devices / "log"))
+        node.start()
+        for number in range(1000):  # more lines than the socket holds
+            node.put("/v1/agent/service/register", {"Name": f"s{number}"})
+        lines = [daemon.recv(4096).decode() for _ in range(5)]
+    check(any(line.startswith("<158>") and
+              f" consul[{node.process.pid}]: agent" in line for line in lines),
+          f"no line at the level INFO of LOCAL3: {lines}")
 
 
 @test("a setting without effect is named at the start and by validate")

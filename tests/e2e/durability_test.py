@@ -9,8 +9,8 @@ import subprocess
 import threading
 
 from disks import small_disk
-from node import (check, contains, equal, main, Node, receive, test, text64,
-                  until)
+from node import (check, contains, equal, main, Node, receive, run, test,
+                  text64, until)
 
 SERVER = ["-server", "-bootstrap-expect=1"]
 WRITERS = 4
@@ -364,6 +364,42 @@ def other_version(binary, home):
     contains(said, str(segment))
     contains(said, "version")
     equal(segment.read_bytes(), bytes(whole), "the file was touched")
+
+
+def set_command_tag(segment, key, tag):
+    """Changes the kind of the entry that writes the key, with valid CRCs."""
+    whole = bytearray(segment.read_bytes())
+    place = whole.find(key)
+    whole[place - 3] = tag  # before the verb and the length of the key
+    batch = whole.rfind(b"PRBT", 0, place)
+    body = batch + BATCH_HEADER
+    size = int.from_bytes(whole[batch + 4:batch + 8], "little")
+    whole[batch + 20:batch + 24] = crc32c(
+        whole[body:body + size]).to_bytes(4, "little")
+    whole[batch + 24:body] = crc32c(
+        whole[8:16] + batch.to_bytes(8, "little")
+        + whole[batch:batch + 24]).to_bytes(4, "little")
+    segment.write_bytes(whole)
+
+
+@test("an entry of a newer release stops the server, and a malformed one not")
+def newer_entry(binary, home):
+    node = server(binary, home).start()
+    for key in "future", "later":
+        node.put(f"/v1/kv/{key}", "1")
+    node.kill()
+    segment = newest_segment(home)
+    set_command_tag(segment, b"future", 0x7f)
+    equal(node.launch().wait(), 1, "exit status")
+    contains(node.log(), "this server needs an upgrade")
+    recovery = run(binary, "recover", home / "data")
+    equal(recovery.code, 1, "exit status")
+    contains(recovery.out + recovery.err, "upgrade praetor first")
+    set_command_tag(segment, b"future", 4)  # a deregistration
+    equal(node.start().get("/v1/kv/?keys"), ["later"])
+    node.kill()
+    set_command_tag(segment, b"future", 1)
+    equal(node.start().get("/v1/kv/?keys"), ["future", "later"])
 
 
 def crc32c(data):

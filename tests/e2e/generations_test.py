@@ -5,6 +5,7 @@ import concurrent.futures
 import json
 import shutil
 import signal
+import time
 
 from cluster import Cluster, is_value
 from enrolled import FAST, Host
@@ -148,6 +149,27 @@ def upgraded(binary, home, released):
     check(is_value(client, "after", b"2"), "the acknowledged write")
 
 
+@test("a server founds a cluster with one of the release", extended=True)
+def founders(binary, home, released):
+    for turn, programs in enumerate(((binary, released), (released, binary))):
+        # The server with the lowest ID bootstraps.
+        nodes = [Node(program, "-server", "-bootstrap-expect=2", f"-node=s{i}",
+                      f"-node-id={i}1111111-1111-1111-1111-111111111111",
+                      data_dir=home / f"{turn}-{i}")
+                 for i, program in enumerate(programs)]
+        nodes[1].flags += [f"-retry-join={nodes[0].address}",
+                           "-retry-interval=1s"]
+        for node in nodes:
+            node.launch()
+        for node in nodes:
+            until("a leader", node.is_ready)
+            node.put("/v1/kv/a", "1")
+    # The gates of the release stay open if the new server is rolled back.
+    nodes[1].binary = released
+    nodes[1].restart().put("/v1/kv/a?ttl=1m", "2")
+    check("from 2" not in nodes[1].cli("operator", "features").out, "a gate")
+
+
 @test("an upgraded cluster gets its ID when the gate opens", extended=True)
 def gate(binary, home, released):
     server = Node(released, "-server", "-bootstrap", data_dir=home / "data")
@@ -216,6 +238,12 @@ def copy_of_failed(binary, home):
     original, *others = servers.nodes
     until("its tag", lambda: all("gen" in member["Tags"] for server in others
                                  for member in server.get("/v1/agent/members")))
+    for server in others:
+        until("its address", lambda s=server: len(
+            s.get("/v1/catalog/service/consul?stale")) == 3)
+    # A server compares the two at its next periodic review of the members.
+    reviewed_at = time.monotonic() + 2
+    until("a review", lambda: time.monotonic() > reviewed_at)
     original.kill()
     shutil.copytree(original.data_dir, home / "copy")
     copy = Node(binary, "-server", "-node=s0", config=FAST,

@@ -7,7 +7,17 @@ import random
 import shutil
 
 from cluster import Cluster, is_value
-from node import Node, check, contains, equal, main, run, test, until
+from node import (
+    Node,
+    check,
+    contains,
+    equal,
+    main,
+    run,
+    test,
+    until,
+    version_of,
+)
 
 MIB = 2**20
 VALUE_BYTES = 100_000
@@ -142,7 +152,8 @@ def _(binary, home):
 def _(binary, home, old_release):
     server = start_server(old_release, home / "data")
     write(server, 800)
-    for next_binary in (binary, old_release):
+    can_roll_back = version_of(old_release) >= (0, 6)
+    for next_binary in (binary, old_release if can_roll_back else binary):
         next_snapshot(server)
         server.stop()
         server.binary = next_binary

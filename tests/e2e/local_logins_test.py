@@ -240,16 +240,11 @@ def upgrade(binary, home, old_release):
     secondary.start()
     await_route(primary, "dc2")
     await_route(secondary, "dc1")
+    await_inheritance(secondary)
     equal(listed(primary, "auth-methods?dc=dc2"), ["people", "pods"])
     tokens.append(new_login(secondary, east))
-    equal(len(listed(primary, "tokens?authmethod=pods", "AccessorID")), 3)
-    secondary.cli("operator", "autopilot", "set-config", f"-token={ROOT}",
-                  "-disable-upgrade-migration=true").ok()
-    await_inheritance(secondary)
     equal(status_of(primary, new_login(secondary, east, "people")), 200)
     archive = secondary.http("GET", "/v1/snapshot", None, AS_ROOT).ok().body
-    contains(primary.http("PUT", "/v1/snapshot", archive, AS_ROOT).text,
-             "local-logins")
     secondary.put("/v1/snapshot", archive, headers=AS_ROOT)
     ended = tokens.pop()
     secondary.http("POST", "/v1/acl/logout", None, holder(ended)).ok()

@@ -158,13 +158,7 @@ class Migration:
         addresses = [f"http://{server.address}:{HTTP_PORT}"
                      for server in self.consul_servers]
         token = [f"-consul-token={CONSUL_TOKEN}"] if self.acls else []
-
-        def attempt():
-            output = self.migrate("start", *token, *addresses)
-            # A new cluster needs a moment to enable the feature.
-            return "current-api" not in output.err and output
-
-        until("the feature current-api is enabled", attempt, SLOW, 0.2).ok()
+        self.migrate("start", *token, *addresses).ok()
         for number in range(len(self.praetor.nodes)):
             until("Consul lists the praetor servers",
                   lambda path=f"/v1/health/node/s{number}":

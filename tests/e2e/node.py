@@ -539,15 +539,8 @@ def releases_for(function):
             or version_of(release) < function.before] or [""]
 
 
-def has_current_api(released):
-    """Whether a release has the feature gate `current-api`, which came with
-    peering, virtual IPs and the authorization of client agents."""
-    return "peering" in run(released, "-h").out
-
-
 def has_enrollment(released):
-    """Whether a release has the feature gate `enrollment`, which came with the
-    agents' health reports and the limits on the cost of stored records."""
+    """Whether a release has `cluster init`."""
     return run(released, "cluster", "init", "-h").code == 0
 
 

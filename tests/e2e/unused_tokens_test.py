@@ -7,7 +7,7 @@ import re
 import zlib
 
 from acl_setup import AS_ROOT, create
-from node import Skipped, equal, main, test, until
+from node import equal, main, test, until
 from outage_setup import (
     ACL,
     ADDRESS,
@@ -209,15 +209,13 @@ def no_acls(binary, home):
 
 
 @test("a token that is unused since an upgrade gets a change", extended=True)
-def upgrade(binary, home, old_release):
-    server = start_server(old_release, home, acl=ACL)
-    client = start_client(old_release, home, server, acl=ACL)
+def upgrade(binary, home, released):
+    server = start_server(released, home, acl=ACL)
+    client = start_client(released, home, server, acl=ACL)
     _, app = token_with(server, "app", ALL_NODES + ONLY_DB)
     read_all(client, app)
     client.dns("db.service.consul")
     client.stop()
-    if not (home / "worker/last-answers").exists():
-        raise Skipped("this release saves no answers")
     equal(is_saved(home, ADDRESS), True)
     server.binary = client.binary = binary
     server.restart()

@@ -6,7 +6,7 @@ import concurrent.futures
 import functools
 
 from cluster import Cluster
-from node import Node, contains, equal, has_current_api, main, test, until
+from node import Node, contains, equal, main, run, test, until
 from proxies import MESH, define, intend
 
 MANUAL = "/v1/internal/service-virtual-ip"
@@ -168,27 +168,18 @@ def merged(binary):
 def upgrade(binary, home, old_release):
     node = Node(old_release, "-server", "-bootstrap", config=MESH,
                 data_dir=home).start()
-    is_gated = not has_current_api(old_release)
-    source = Node(binary).start()
-    register_proxy(source, "z")
-    expect([source], z=1)
-    snapshot = source.http("GET", "/v1/snapshot").ok().body
+    had_virtual_ips = "peering" in run(old_release, "-h").out
     for service in "cba":
         register_proxy(node, service)
-        if not is_gated:
+        if had_virtual_ips:
             expect([node], **{service: "cba".index(service) + 1})
     node.stop()
     node.binary = binary
     node.start()
-    if is_gated:
-        contains(set_manual(node, "c").text, "current-api")
-        contains(node.http("PUT", "/v1/snapshot", snapshot).text, "current-api")
-    node.cli("operator", "autopilot", "set-config",
-             "-disable-upgrade-migration=true").ok()
-    if is_gated:  # assigned together, in the order of the names
-        expect([node], a=1, b=2, c=3)
-    else:
+    if had_virtual_ips:
         expect([node], c=1, b=2, a=3)
+    else:  # assigned together, in the order of the names
+        expect([node], a=1, b=2, c=3)
 
 
 if __name__ == "__main__":

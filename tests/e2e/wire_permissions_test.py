@@ -217,7 +217,6 @@ EXPECTATIONS = {
         "resolve, remote_question": [(resolve, READERS)],
         "execute, remote_query": [(execute, READERS)],
         "sync, string, string": [(sync, READERS)],
-        "sync, string": [(sync_without_token, NONE)],
         "propose, proposal, agent_credentials": [
             (propose(register), WRITERS), (propose(deregister), WRITERS),
             (propose(save_output), WRITERS), (propose(set_key), NONE),

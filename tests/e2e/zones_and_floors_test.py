@@ -258,25 +258,5 @@ def pages(binary, home):
     look_at(tab, "floor")
 
 
-@test("both fields wait for their feature gate after an upgrade", extended=True,
-      before=(0, 5))
-def gate(binary, home, old_release):
-    server = Node(old_release, "-server", "-bootstrap", data_dir=home).start()
-    server.stop()
-    server.binary = binary
-    server.start()
-    resolver = {"Kind": "service-resolver", "Name": "api"}
-    for empty in {}, [], {"Mode": ""}:
-        server.put("/v1/config", {**resolver, "PrioritizeByLocality": empty})
-    for entry in ({**resolver, **FAILOVER}, {
-            "Kind": "service-defaults", "Name": "api", "MinHealthyPercent": 1}):
-        contains(server.http("PUT", "/v1/config", entry).text,
-                 "upgrade all servers")
-        source = Node(binary).start()
-        source.put("/v1/config", entry)
-        snapshot = source.http("GET", "/v1/snapshot").ok().body
-        equal(server.http("PUT", "/v1/snapshot", snapshot).status, 503)
-
-
 if __name__ == "__main__":
     main()

@@ -7,7 +7,6 @@
 #include "actors/runtime/cached_time.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/errors.hpp"
-#include "protocol/gossip/features.hpp"
 #include "protocol/health/diagnosis.hpp"
 #include "protocol/health/empty_lookups.hpp"
 
@@ -101,11 +100,7 @@ void health_monitor::on_event(const pool_event& event) {
     context_->published->jobs.succeed(health_report_job, member.name);
   }
   if (is_peer)
-    servers_[member.name] = {
-        member.at, record_of(member).address,
-        !tag(member,
-             gossip::tag_of_feature(model::feature_id::program_templates))
-             .empty()};
+    servers_[member.name] = {member.at, record_of(member).address};
   if (is_peer && has_reports)
     schedule_.add_server(member.name, now);
 }
@@ -306,13 +301,9 @@ void health_monitor::send_report(const std::string& server) {
   };
   const auto size =
       sizes_.next(server, context_->time->now(), schedule_.interval());
-  auto report = own_report();
-  for (auto& problem : report.problems)
-    if (health::names_keys(problem) && !servers_.at(server).redacts_keys)
-      problem.subject.clear();
   request(self_, context_->lan, at::publish::value,
           gossip_datagram{servers_.at(server).gossip,
-                          health::encode_report(std::move(report), size)})
+                          health::encode_report(own_report(), size)})
       .then(on_response, [](caf::error&) {}); // the node is stopping
 }
 

@@ -40,7 +40,6 @@ private:
   struct server_addresses {
     gossip::endpoint gossip;
     std::string rpc;
-    bool redacts_keys = false; // 0.5.0 shows them to readers without key:read
   };
 
   void on_wan_change(const gossip::member_change& change);

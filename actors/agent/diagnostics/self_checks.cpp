@@ -160,16 +160,18 @@ agent_problems find_host_problems(const agent_context& context,
 }
 
 agent_problems find_proxy_problems(const agent_context& context) {
-  std::vector<health::proxy_facts> failing;
+  // One setting may concern many proxies.
+  std::map<std::string, std::vector<std::string>> by_reason;
   for (const auto& [id, proxy] : context.proxies->by_id())
     if (!proxy.refusal.empty())
-      failing.push_back({id, std::string(health::hosts_marker),
-                         without_secrets(proxy.refusal)});
-  std::vector<health::finding> findings;
-  health::judge_proxies(failing, findings);
+      by_reason[without_secrets(proxy.refusal)].push_back(
+          id + " on " + std::string(health::hosts_marker));
   agent_problems problems;
-  for (const auto& found : findings)
-    problems.push_back({found.level, found.check, found.what, found.advice});
+  for (const auto& [reason, names] : by_reason)
+    problems.push_back({health::severity::error, "proxies",
+                        "The proxy configuration of " + health::listed(names) +
+                            " could not be fully applied: " + reason,
+                        "Correct or remove that setting."});
   return problems;
 }
 

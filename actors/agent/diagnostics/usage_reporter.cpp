@@ -50,8 +50,7 @@ void usage_reporter::tick(caf::scheduled_actor* self,
             .body = http::write_node_usage(agent.usage->collect(true), "cpu",
                                            reported_rows_max)},
            [shared = agent.published](const http::api_response& response) {
-             // The list itself names an older server, which lacks the route.
-             if (response.is_ok() || response.status == 404)
+             if (response.is_ok())
                shared->jobs.succeed(usage_report_job);
              else
                shared->jobs.fail(usage_report_job, response.body);

@@ -161,7 +161,7 @@ void on_gossip_event(user_events_ptr self, const pool_event& notification) {
   auto& event = *decoded;
   if (is_command_announcement(event))
     return self->send(state.commands, at::announce::value, event);
-  if (state.context->published->gossip.enforces_agent_tokens() &&
+  if (state.context->published->gossip.servers_have_acls() &&
       !is_fired_by_server(event))
     return log::warn("agent: ignoring an event that no server has authorized: "
                      "event_name={} event_id={}",

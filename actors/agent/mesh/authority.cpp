@@ -105,13 +105,13 @@ bool is_ca_imported(const agent_context& context) {
 void enable_virtual_ips(caf::scheduled_actor* self,
                         const agent_context& context) {
   auto snapshot = context.published->state.newest();
-  // Earlier releases can still read the data of a cluster that has no mesh. A
-  // development agent has no data directory, so it need not wait.
+  // A cluster without a mesh needs no virtual IPs. A development agent has
+  // them from the start.
   bool is_due =
       context.config().dev_mode || (context.published->raft.is_leader() &&
                                     storage::needs_virtual_ips(*snapshot));
   if (is_due && !storage::mesh_of(*snapshot).virtual_ips.is_enabled())
-    // The next poll retries after a failure, such as a closed feature gate.
+    // The next poll retries after a failure.
     propose_mesh_change(self, context, model::virtual_ips_enable{},
                         [](auto&) {});
 }

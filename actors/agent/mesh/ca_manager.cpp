@@ -43,12 +43,6 @@ void ca_manager::configure(const http::agent::set_authority& request,
                            const on_done& done) {
   auto& context = *context_;
   bool wants_vault = request.provider == http::ca::vault_provider;
-  // An older server would store the configuration, but could not sign.
-  if (wants_vault &&
-      !context.published->gossip.allows(gossip::feature_id::current_api))
-    return done(fail(errc::unavailable,
-                     "the Vault CA provider requires all servers to be "
-                     "upgraded for 24 hours; see 'praetor operator features'"));
   auto snapshot = context.published->state.newest();
   auto old_ca = storage::mesh_of(*snapshot).authority();
   auto cluster_id =

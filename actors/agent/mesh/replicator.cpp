@@ -162,8 +162,7 @@ void on_primary_data(mesh_replicator_ptr self, replicated_data data,
     return finish_replication(self, data, list.failure(), 0);
   if (data == replicated_data::roots)
     return compare_with_primary(self, data, list, {});
-  // Earlier releases do not mark a filtered list, and none does so for the
-  // anonymous token.
+  // A filtered list is not marked as such for the anonymous token.
   call_primary(self,
                {.method = "POST",
                 .target = "/v1/internal/acl/authorize",
@@ -272,9 +271,7 @@ bool is_intermediate_due(const mesh_replicator_state& state,
                          const model::mesh_authority_ptr& ca) {
   auto& context = *state.context;
   auto* root = ca ? ca->active() : nullptr;
-  // Servers of the first release cannot sign with an intermediate.
-  if (!root || !context.config().connect.enabled || !is_raft_leader(context) ||
-      context.published->gossip.has_older_servers())
+  if (!root || !context.config().connect.enabled || !is_raft_leader(context))
     return false;
   if (!http::ca::has_signing_certificate(*ca))
     return true;

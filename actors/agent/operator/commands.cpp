@@ -54,13 +54,13 @@ http::rendered_ptr node_command_response(const std::string& node,
   if (result.status != 0)
     return http::error_reply(result.status, result.body);
   return http::error_reply(
-      503, "The agent on node \"" + node + "\" " +
-               (result.is_fetched
-                    ? "received the command, but did not report the "
-                      "result within 5 s"
-                    : "did not respond within 5 s, so nothing was "
-                      "changed. It may be down, run an older release, or "
-                      "lack an agent token with node:write"));
+      503,
+      "The agent on node \"" + node + "\" " +
+          (result.is_fetched ? "received the command, but did not report the "
+                               "result within 5 s"
+                             : "did not respond within 5 s, so nothing was "
+                               "changed. It may be down, or "
+                               "lack an agent token with node:write"));
 }
 
 void issue_node_command(operator_commands_ptr self,

@@ -189,9 +189,7 @@ bool is_rotation_due(rotation_driver_state& state,
 void forget_absent_hosts(rotation_driver_ptr self) {
   auto& state = self->state;
   auto current = state.shared->state.newest().shared();
-  if (state.time->now() < state.next_absence_review_at ||
-      !current->enrollment ||
-      !state.shared->gossip.allows(model::feature_id::ephemeral_hosts))
+  if (state.time->now() < state.next_absence_review_at || !current->enrollment)
     return;
   state.next_absence_review_at = state.time->now() + rotation_slow_tick;
   auto report = [self](const model::outcome& outcome) {

@@ -133,9 +133,7 @@ private:
                          const model::host_record& host) const {
     auto liveness = storage::member_check(state.catalog, host.node);
     return !host.is_replaced && host.revoked_at == 0 &&
-           (!liveness || liveness->status != model::check_status::passing) &&
-           with_->readers->source().gossip.allows(
-               model::feature_id::ephemeral_hosts);
+           (!liveness || liveness->status != model::check_status::passing);
   }
 
   // Bypasses the trust, because every change of that wakes all hosts. The last

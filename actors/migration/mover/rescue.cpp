@@ -122,7 +122,7 @@ std::string exported_key_json(const model::kv_entry& entry) {
   http::json_writer json(text);
   json.begin_object();
   json.field("key", entry.key);
-  if (!model::invalid_utf8(entry.key).empty())
+  if (!invalid_utf8(entry.key).empty())
     json.field("key_escaped", http::encode_path(entry.key));
   json.field("flags", entry.flags);
   json.field("value", http::encode_base64(entry.value));

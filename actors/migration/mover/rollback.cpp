@@ -35,7 +35,7 @@ struct config_document {
   modify_index modified = 0;
 };
 
-// Older releases reject unknown fields even if they are empty.
+// An older Consul rejects unknown fields even if they are empty.
 std::string writable_entry_json(const std::string& rendered) {
   auto parsed = http::parse_json(rendered);
   if (!parsed || !parsed->is_object())

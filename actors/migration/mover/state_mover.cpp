@@ -115,8 +115,6 @@ unmirrored_records(const model::migration_progress& progress) {
 }
 
 std::vector<std::string> hosts_to_store(const bridge_context& context) {
-  if (!context.shared->gossip.allows(model::feature_id::large_restores))
-    return {};
   const auto& hosts = context.progress->seen_hosts;
   return {hosts.begin(), hosts.end()};
 }

@@ -90,8 +90,6 @@ struct clients_survey {
 
 result<std::vector<usage_row>>
 rows_of_server(const http::api_response& response) {
-  if (response.status == 404)
-    return fail(errc::unsupported, "it runs an older release");
   if (!response.is_ok())
     return response.failure();
   return http::read_node_usage(response.body, surveyed_rows_max);

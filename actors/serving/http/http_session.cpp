@@ -180,7 +180,7 @@ void execute_route(http_session_ptr self, http::routed&& routed,
   if (lacks_state && routed.placement.needs_server())
     return forward_to_server(self, &routed);
   auto* local = std::get_if<http::agent_action>(&action);
-  if (local && services.has_no_state && shared.gossip.enforces_agent_tokens()) {
+  if (local && services.has_no_state && shared.gossip.servers_have_acls()) {
     if (node == http::runs_on::gossip_member)
       return forward_to_server(self, &routed);
     // Anti-entropy needs a registration's token even if this agent has ACLs

@@ -131,12 +131,7 @@ struct authorizing_body {};
 
 /// A request that sends or receives its archive in steps (snapshot_stream.hpp).
 struct snapshot_stream {
-  enum class direction : std::uint8_t {
-    download,
-    upload,
-    /// The server is of an earlier release, and needs the archive in one step.
-    buffered_upload,
-  };
+  enum class direction : std::uint8_t { download, upload };
 
   direction mode = direction::download;
   std::string id = {};      // empty until the first step has its response

@@ -4,9 +4,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/http/session_deadline.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
-#include "actors/transport/link_frame.hpp"
 #include "http/replies.hpp"
-#include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -38,25 +36,16 @@ void set_transfer_step(active_request& active, step_kind type) {
 std::optional<step_kind> take_upload_chunk(http_session_ptr self) {
   auto& state = self->state;
   auto& active = state.active();
-  auto& body = active.request->body;
-  auto reject = [&](int code, const char* text) {
-    state.request_responder->answer(state.request_id,
-                                    http::error_reply(code, text), nullptr);
-    return std::nullopt;
-  };
-  while (auto chunk = state.connection->take_body_chunk()) {
-    body += chunk->bytes;
-    if (body.size() > io::frame_bytes_max)
-      return reject(413, "the snapshot is too large to forward to a server of "
-                         "an earlier release: send it to a server directly");
-    if (chunk->is_last)
-      return step_kind::last;
-    if (active.snapshot->mode == stream_direction::upload)
-      return step_kind::more;
+  if (auto chunk = state.connection->take_body_chunk()) {
+    active.request->body += chunk->bytes;
+    return chunk->is_last ? step_kind::last : step_kind::more;
   }
   if (!state.connection->has_more_body() || is_half_closed(state.phase))
-    return reject(400, "failed to receive the snapshot: the request body is "
-                       "incomplete; nothing was changed");
+    state.request_responder->answer(
+        state.request_id,
+        http::error_reply(400, "failed to receive the snapshot: the request "
+                               "body is incomplete; nothing was changed"),
+        nullptr);
   return std::nullopt;
 }
 
@@ -66,13 +55,6 @@ bool finish_upload_step(http_session_ptr self, const http::rendered& response) {
   if (auto id = transfer_id_in(response); !id.empty()) {
     stream.id = std::move(id);
     active.request->body.clear();
-    return true;
-  }
-  // An earlier release takes the first chunk for a truncated archive.
-  if (stream.mode == stream_direction::upload && stream.id.empty() &&
-      stream.via && response.body && is_truncated_archive(*response.body)) {
-    stream.mode = stream_direction::buffered_upload;
-    stream.offset = 0;
     return true;
   }
   if (response.status != 200)

@@ -23,10 +23,6 @@ status check_peering_change(const serving_parts& with,
   if (!with.node_context->connect)
     return bad_input("connect.enabled must be set to true on the servers, "
                      "because peering uses certificates of the Connect CA");
-  if (!with.readers->source().gossip.allows(gossip::feature_id::current_api))
-    return fail(errc::unavailable,
-                "cluster peering is not available until 24 hours after "
-                "all servers are upgraded (see 'praetor operator features')");
   return {};
 }
 

@@ -11,7 +11,7 @@
 namespace praetor::actors {
 namespace {
 
-// Agents of all releases distinguish only these three failures.
+// Agents distinguish only these three failures.
 error error_for_agent(bool is_denied, const std::string& text) {
   if (is_no_leader(text))
     return no_leader();
@@ -67,16 +67,11 @@ void register_ticket(rpc_server_state& server, const open_request& call,
     server.calls.at(call.number).ticket = ticket;
 }
 
-// A leader from before that feature does not know requests with tokens.
-bool can_relay(const shared_state& source) {
-  return source.gossip.allows(model::feature_id::current_api);
-}
-
 // Null unless this server is a lagging follower, which can neither authorize a
 // command nor read the current catalog. An agent may know no other server.
 rpc_server_actor relay_target(const rpc_server_state& server) {
   const auto& source = server.with->readers->source();
-  if (!source.is_lagging_follower() || !can_relay(source))
+  if (!source.is_lagging_follower())
     return {};
   const auto address = source.raft.current_leadership()->leader_address;
   if (address.empty())
@@ -120,7 +115,7 @@ relay_to_leader(rpc_server_ptr self, const rpc_server_actor& leader,
   return promise;
 }
 
-// Returning the write instead would make an agent of 0.5.0 pause its syncs.
+// For a write that is waiting when this server begins to lag.
 void relay_waiting_write(rpc_server_ptr self, const open_request& call,
                          const proposal& command,
                          const agent_credentials& credentials) {
@@ -194,9 +189,8 @@ void with_author(const open_request& call, rpc_server_ptr self,
   auto accessor = logged.when.by->accessor;
   when_known(call, with, credentials.agent_token, [=, &with] {
     auto agent = rights_of(with, credentials.agent_token);
-    if (is_trusted_agent(with, credentials.token) ||
-        (agent &&
-         (*agent)->allows(model::resource::node, node, model::access::write)))
+    if (agent &&
+        (*agent)->allows(model::resource::node, node, model::access::write))
       self->state.calls.at(call.number).by.accessor = accessor;
     then();
   });
@@ -307,7 +301,7 @@ caf::typed_response_promise<model::outcome>
 propose_for_agent(rpc_server_ptr self, const proposal& command,
                   const agent_credentials& credentials) {
   auto& with = *self->state.with;
-  if (!is_trusted_agent(with, credentials.token))
+  if (with.access)
     if (auto leader = relay_target(self->state))
       return relay_to_leader<model::outcome>(self, leader, ticket_of(command),
                                              at::propose::value, command,
@@ -329,10 +323,9 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   auto& opened = self->state.calls.at(call->number);
   opened.on_outcome = conclude;
   opened.awaits_state = true;
-  if (can_relay(with.readers->source()))
-    opened.redirect = [self, to = *call, command, credentials] {
-      relay_waiting_write(self, to, command, credentials);
-    };
+  opened.redirect = [self, to = *call, command, credentials] {
+    relay_waiting_write(self, to, command, credentials);
+  };
   register_ticket(self->state, *call, ticket_of(command));
   if (!logged || !is_agent_command(logged->what)) {
     refuse(*call, permission_denied(
@@ -355,7 +348,7 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   write->token = credentials.token;
   write->is_from_agent = true;
   auto run = [=, &with] {
-    if (is_trusted_agent(with, write->token))
+    if (!with.access)
       send_write(*call, with, std::move(*write));
     else
       execute(*call, with, std::move(*write));
@@ -378,8 +371,7 @@ read_for_agent(rpc_server_ptr self, const std::string& node,
         const bool is_behind = !source.is_current(with.time->now());
         if (is_behind && source.raft.current_leadership()->has_remote_leader())
           return {no_leader(), {}};
-        auto who = is_trusted_agent(with, token) ? model::rights()
-                                                 : rights_of(with, token);
+        auto who = with.access ? rights_of(with, token) : model::rights();
         if (!who)
           return {who.failure(), {}};
         auto newest = with.readers->newest();

@@ -79,24 +79,18 @@ std::optional<remote_reply> admit_hashed_token(rpc_server_state& server,
   const auto query = refreshed_query(server, origin);
   auto reply = error_reply_of(hashed_token::refused_status,
                               "this request needs the token's secret");
-  if (!query)
+  if (!query || notices::topic{terms.hashed->topic} == notices::topic::none)
     return reply;
   const auto state = with.readers->newest().shared();
   const auto& hashed = *terms.hashed;
-  const auto secret =
-      server.hashed_tokens.find_secret(hashed, state->acl, with.time->now());
+  const auto secret = server.hashed_tokens.find_secret(hashed, state->acl);
   if (secret && has_witness(hashed, *secret, *query, *with.access, *state)) {
     origin.headers.insert(origin.headers.begin(), {"X-Consul-Token", *secret});
     return std::nullopt;
   }
-  if (!secret && secret.failure().code == errc::unavailable)
-    return error_reply_of(429, secret.failure().text);
   if (state->applied < terms.min_index.value_or(0))
     return error_reply_of(503, "this server is behind");
-  if (secret) {
-    reply.facts.token_topic =
-        static_cast<std::uint32_t>(notices::token_topic(*secret));
-  } else if (!with.access->rules().asks_others) { // so it has every token
+  if (!secret && !with.access->rules().asks_others) { // so it has every token
     reply = error_reply_of(403, secret.failure().text);
     reply.facts = {.state_index = state->applied,
                    .grant = token_grant{token_grant::revoked},

@@ -40,24 +40,12 @@ void hashed_token_index::update(const storage::acl_table& acl) {
   indexed_ = acl.tokens();
 }
 
-// A file of 0.5.0 has no topics, so all secrets are hashed until the agent has
-// a response with the topic. That may take about a tenth of this thread's time.
 result<std::string>
 hashed_token_index::find_secret(const hashed_token& wanted,
-                                const storage::acl_table& acl, instant now) {
-  constexpr span time_per_token = std::chrono::microseconds(5);
-  constexpr span burst_time = std::chrono::milliseconds(250);
+                                const storage::acl_table& acl) {
   update(acl);
-  const notices::topic topic{wanted.topic};
-  auto candidates = by_topic_.equal_range(topic);
-  if (topic == notices::topic::none) {
-    if (searches_paid_until_ > now + burst_time)
-      return fail(errc::unavailable, "too many searches for tokens");
-    searches_paid_until_ = std::max(searches_paid_until_, now) +
-                           (time_per_token * std::ssize(by_topic_));
-    candidates = {by_topic_.begin(), by_topic_.end()};
-  }
-  for (auto [next, last] = candidates; next != last; ++next)
+  for (auto [next, last] = by_topic_.equal_range(notices::topic{wanted.topic});
+       next != last; ++next)
     if (token_digest(wanted.node_id, next->second->secret) == wanted.digest)
       return next->second->secret;
   return fail(errc::not_found, token_not_found().text);

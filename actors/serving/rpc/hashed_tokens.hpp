@@ -9,17 +9,15 @@ namespace praetor::actors {
 
 class hashed_token_index {
 public:
-  /// `errc::not_found`: the table has no such token. `errc::unavailable`: there
-  /// are too many searches without a topic.
+  /// Fails if the table has no such token.
   result<std::string> find_secret(const hashed_token& wanted,
-                                  const storage::acl_table& acl, instant now);
+                                  const storage::acl_table& acl);
 
 private:
   void update(const storage::acl_table& acl);
 
   storage::radix_tree<model::acl_token_ptr> indexed_;
   std::multimap<notices::topic, model::acl_token_ptr> by_topic_;
-  instant searches_paid_until_{};
 };
 
 /// Whether a witness may see all that the query returns for the secret.

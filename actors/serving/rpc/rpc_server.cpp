@@ -472,9 +472,6 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
       [=](at::sync, const std::string& node, const std::string& token) {
         return read_for_agent(self, node, token);
       },
-      [=](at::sync, const std::string& node) {
-        return read_for_agent(self, node, {});
-      },
       [=](at::propose, const proposal& command,
           const agent_credentials& credentials) {
         return propose_for_agent(self, command, credentials);

@@ -83,10 +83,8 @@ pass_on(server_client_ptr self, Handle server::*which, const Ts&... what) {
   return promise;
 }
 
-// Servers of earlier releases know only the message without credentials.
-template <class Atom>
-caf::typed_response_promise<model::outcome>
-propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
+caf::typed_response_promise<model::outcome> propose(server_client_ptr self,
+                                                    const proposal& command) {
   auto promise = self->make_response_promise<model::outcome>();
   const auto ticket = ticket_of(command);
   auto finish = [=](const model::outcome& outcome) mutable {
@@ -104,13 +102,9 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
         self->state.asked[ticket] = {self->state.chosen().rpc_server, job};
         job->body_bytes = (*command.data).size();
         job->is_sync = command.credentials != nullptr;
-        if (command.credentials && self->state.chosen().takes_agent_tokens)
-          ask_first_server<model::outcome>(self, job, &server::rpc_server,
-                                           finish, at::propose::value, command,
-                                           *command.credentials);
-        else
-          ask_first_server<model::outcome>(self, job, &server::cluster, finish,
-                                           legacy_atom, command);
+        ask_first_server<model::outcome>(
+            self, job, &server::rpc_server, finish, at::propose::value, command,
+            command.credentials ? *command.credentials : agent_credentials());
       },
       [=](error why) mutable {
         finish(refusal<model::outcome>(std::move(why)));
@@ -303,13 +297,9 @@ caf::typed_response_promise<error> sync(server_client_ptr self,
         auto done = [=](const node_slice& given) mutable {
           promise.deliver(publish_slice(self->state.readers->state, given));
         };
-        if (self->state.chosen().takes_agent_tokens)
-          ask_first_server<node_slice>(self, one, &server::rpc_server, done,
-                                       at::sync::value, name,
-                                       self->state.agent_token());
-        else
-          ask_first_server<node_slice>(self, one, &server::rpc_server, done,
-                                       at::sync::value, name);
+        ask_first_server<node_slice>(self, one, &server::rpc_server, done,
+                                     at::sync::value, name,
+                                     self->state.agent_token());
       },
       [promise](error why) mutable { promise.deliver(std::move(why)); });
   return promise;
@@ -397,12 +387,8 @@ server_client(server_client_ptr self,
   if (state.store)
     start_outage_checks(self);
   return {
-      [=](at::propose, const proposal& given) {
-        return propose(self, at::propose::value, given);
-      },
-      [=](at::lock, const proposal& given) {
-        return propose(self, at::lock::value, given);
-      },
+      [=](at::propose, const proposal& given) { return propose(self, given); },
+      [=](at::lock, const proposal& given) { return propose(self, given); },
       [](at::renew, const session_id&) {
         return read_index_reply{fail(errc::unsupported, "requires a server"),
                                 {}};

@@ -83,7 +83,6 @@ struct server_client_state : server_client_parts {
     instant tagged_at{};
     cluster_client_actor cluster;
     rpc_server_actor rpc_server;
-    bool takes_agent_tokens = false;
     instant proven_until{}; // see `proof_lifetime`
     std::size_t watch_count = 0;
     instant current_at{};       // its watches have missed no earlier change

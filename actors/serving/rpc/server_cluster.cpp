@@ -3,6 +3,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "protocol/base/uuid.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -61,8 +62,7 @@ void enter_generation(server_client_ptr self, const model::generation_id& id,
   auto& state = self->state;
   log::warn("agent.client: changing to the servers of another generation: "
             "cluster_id={} generation={}",
-            model::format_identifier(id.cluster),
-            model::format_identifier(id.generation));
+            number_to_hex(id.cluster), number_to_hex(id.generation));
   if (verdict == cluster_verdict::replacement)
     state.store->clear();
   state.floor = applied;
@@ -186,7 +186,6 @@ bool update_member(pool_server& server, const server_record& record,
     server.cluster = nullptr;
   server.tag = tag_of_server(record.name, record.datacenter);
   server.datacenter = tag_of_server({}, record.datacenter);
-  server.takes_agent_tokens = record.takes_agent_tokens;
   const auto key = record.generation_key;
   if ((std::exchange(server.tagged_key, key) == key ||
        server.shown_key == key) &&

@@ -107,12 +107,10 @@ void leave_servers(server_client_ptr self,
 
 std::map<node_id, agent::server_load> server_loads(server_client_state& state) {
   std::map<node_id, agent::server_load> loads;
-  // Servers without agent tokens are of releases that know no quorum probes.
   for (const auto& [id, server] : state.servers)
     loads[id] = {.round_trip = state.carrier->round_trip(server.address),
                  .has_watches = server.watch_count > 0,
-                 .is_uploading = server.body_bytes >= upload_bytes_min,
-                 .knows_quorum_probe = server.takes_agent_tokens};
+                 .is_uploading = server.body_bytes >= upload_bytes_min};
   const auto now = state.time->now();
   for (const auto& [serial, sent] : state.attempts) {
     auto& load = loads.at(sent.server);

@@ -6,20 +6,11 @@
 namespace praetor::actors {
 namespace {
 
-constexpr const char* status_probe_target = "/v1/status/leader";
-constexpr const char* known_index_header = "X-Praetor-Known-Index";
-constexpr const char* is_current_header = "Current";
 constexpr const char* identity_header = "Cluster";
 constexpr const char* superseded_header = "Superseded";
 constexpr const char* server_status_type = "application/x-praetor-status-1";
 
 } // namespace
-
-remote_request make_status_probe() {
-  return {.method = "GET",
-          .target = status_probe_target,
-          .headers = {{known_index_header, "0"}}};
-}
 
 std::optional<modify_index> known_index_in(const remote_request& request) {
   if (request.target != std::string_view(status_probe_target))
@@ -47,23 +38,20 @@ remote_reply to_reply(const server_status& status,
 
 server_status read_server_status(const remote_reply& reply) {
   using enum agent::service_level;
-  if (reply.failure.code != errc::ok || reply.status >= 500)
+  if (reply.failure.code != errc::ok || !is_from_supported_release(reply))
     return {};
-  server_status status{reply.body.starts_with("\"\"") ? stale_reads : full};
-  if (reply.content_type == server_status_type) {
-    byte_reader input(reply.body);
-    status.level = std::min(agent::service_level{input.u8()}, full);
-    if (const auto history = generation_zero::read_history(input)) {
-      auto identity =
-          model::decode_cluster_identity(header_of(reply, identity_header));
-      status.cluster = {identity ? *std::move(identity) : history->identity(),
-                        history->is_confirmed, status.level == full};
-      status.applied = history->applied;
-    }
+  byte_reader input(reply.body);
+  server_status status{
+      .level = std::min(agent::service_level{input.u8()}, full),
+      .is_current = header_of(reply, is_current_header) == "1",
+      .is_superseded = !header_of(reply, superseded_header).empty()};
+  if (const auto history = generation_zero::read_history(input)) {
+    auto identity =
+        model::decode_cluster_identity(header_of(reply, identity_header));
+    status.cluster = {identity ? *std::move(identity) : history->identity(),
+                      history->is_confirmed, status.level == full};
+    status.applied = history->applied;
   }
-  status.is_superseded = !header_of(reply, superseded_header).empty();
-  const auto stated = header_of(reply, is_current_header);
-  status.is_current = stated.empty() ? status.level == full : stated == "1";
   return status;
 }
 

@@ -1,9 +1,9 @@
 #pragma once
 
 // Asks a server what it can do for a client agent, and which cluster it belongs
-// to. The probe is a request for /v1/status/leader with an additional header.
+// to.
 
-#include "actors/messages/remote.hpp"
+#include "actors/messages/status_request.hpp"
 #include "protocol/agent/cluster_choice.hpp"
 #include "protocol/agent/server_selector.hpp"
 #include "storage/state/store.hpp"
@@ -12,7 +12,6 @@ namespace praetor::actors {
 
 struct server_status {
   agent::service_level level = agent::service_level::none;
-  /// A server of an earlier release counts as current while it has a leader.
   bool is_current = false;
   bool is_superseded = false;
   /// Empty in the response to a ping, and until the server's state has reached
@@ -21,8 +20,6 @@ struct server_status {
   modify_index applied = 0; // of the state that names the cluster
 };
 
-/// The response names the cluster only if the probe is given a minimum index.
-remote_request make_status_probe();
 /// The index that the sender wants a server to reach before it names its
 /// cluster. Nothing if the request is not a probe.
 std::optional<modify_index> known_index_in(const remote_request& request);

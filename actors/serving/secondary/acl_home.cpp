@@ -92,17 +92,14 @@ void execute_at_acl_home(
     if (auto primary = http::other_datacenter(node.primary_datacenter, node))
       forward(*primary);
   };
-  if (!with.readers->newest().shared()->acl.owns_logins() &&
-      !with.readers->source().gossip.allows(model::feature_id::local_logins))
-    return send_to_primary();
   auto options = acl_action_options(action);
   auto pending = std::make_shared<http::action>(std::move(action));
   auto decide = [=, &with] {
     auto newest = with.readers->newest().shared();
     const auto& table = newest->acl;
     // The first leader of a new datacenter is about to record its home.
-    const bool is_new = table.changed() == 0 &&
-                        !with.readers->source().gossip.predates_local_logins();
+    const bool is_new =
+        table.changed() == 0 && !with.readers->source().gossip.is_upgraded();
     if ((!table.owns_logins() && !is_new) ||
         !std::visit(is_local_acl_action{&with, &table}, *pending))
       return send_to_primary();

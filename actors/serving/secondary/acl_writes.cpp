@@ -184,8 +184,7 @@ void prepare_federated_write(
     return to.answer(http::error_reply(
         409, "the primary datacenter has an auth method of this name, which "
              "this datacenter shares: update that one, or choose another name. "
-             "Separate auth methods need acl.enable_token_replication and the "
-             "feature local-logins"));
+             "Separate auth methods need acl.enable_token_replication"));
   if (!with.node_context->copies_acl)
     return proceed();
   if (changes_global_method(change, newest->acl))

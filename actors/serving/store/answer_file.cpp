@@ -12,6 +12,7 @@ namespace praetor::actors {
 namespace {
 
 constexpr int answer_file_format = 3;
+constexpr int oldest_answer_file_format = 2;
 constexpr std::size_t answer_file_bytes_max = std::size_t{256} << 20;
 
 // "PLA" and the digit of the format.
@@ -41,7 +42,8 @@ answer_file::answer_file(std::shared_ptr<answer_store> answers,
 
 status answer_file::decode(std::string_view bytes) {
   auto format = answer_file_format;
-  while (format > 1 && byte_reader(bytes).u32() != answer_file_magic(format))
+  while (format > oldest_answer_file_format &&
+         byte_reader(bytes).u32() != answer_file_magic(format))
     --format;
   auto content = storage::unframe(answer_file_magic(format), bytes);
   if (!content)

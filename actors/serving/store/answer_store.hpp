@@ -260,8 +260,7 @@ private:
 
   // store_codec.cpp
   bool may_write(const stored_copy& copy) const;
-  bool decode_copies(byte_reader& input, int format, instant encoded_at,
-                     bool is_recent);
+  bool decode_copies(byte_reader& input, instant encoded_at, bool is_recent);
 
   const store_settings settings_;
   mutable std::mutex mutex_; // guards the rest

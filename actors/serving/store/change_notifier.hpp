@@ -1,8 +1,7 @@
 #pragma once
 
 // The actor around a server's `notices::notifier`. A poll travels as the body
-// of a request for /v1/status/peers, which servers of earlier releases answer
-// with their peers.
+// of a request for /v1/status/peers.
 
 #include "actors/base/clock.hpp"
 #include "actors/messages/interfaces.hpp"

@@ -18,7 +18,7 @@ inline constexpr span saved_time_max = std::chrono::years(20);
 /// The permissions under which a copy was read.
 struct copy_rights {
   std::uint64_t generation = 0; // of its token; 0: outdated from the start
-  // Other datacenters and servers before 0.5.0 state these only for a view.
+  // Other datacenters state these only for a view.
   instant valid_until = instant::max();
   bool has_known_expiry = false;
   bool is_open = false; // ACLs are disabled
@@ -31,9 +31,9 @@ struct token_state {
   std::string digest;
   /// Unknown after a restart, until the token is used.
   std::optional<std::string> secret = {};
-  notices::topic topic = notices::topic::none; // unknown in a file of 0.5.0
+  notices::topic topic = notices::topic::none;
   bool is_anonymous = false;
-  std::optional<std::uint64_t> rights = {}; // unknown with earlier releases
+  std::optional<std::uint64_t> rights = {}; // until a server has stated them
   std::uint64_t generation = 1;             // changes with `rights`
   instant valid_until = instant::max();
   instant confirmed_at{};

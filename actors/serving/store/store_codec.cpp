@@ -3,8 +3,6 @@
 #include "actors/serving/store/answer_store.hpp"
 
 #include "actors/raft/generation_zero.hpp"
-#include "dns/replay.hpp"
-#include "http/replies.hpp"
 
 namespace praetor::actors {
 
@@ -29,14 +27,7 @@ struct saved_copy {
   std::string key;
   stored_copy fields = {};
   modify_index seen = 0;
-  std::string packet = {}; // only in format 1
   std::uint64_t content_number = 0;
-};
-
-struct saved_content {
-  view_content_ptr content;
-  modify_index index = 0; // these two only in format 1
-  bool tells_consistency = false;
 };
 
 span read_span(byte_reader& input) {
@@ -47,7 +38,7 @@ std::optional<agent::cluster_choice> read_cluster(byte_reader& input,
                                                   int format) {
   if (format >= 3)
     return agent::cluster_choice::read(input);
-  // These formats name no cluster, so the agent accepts the first one it finds.
+  // Format 2 names no cluster, so the agent accepts the first one it finds.
   if (!generation_zero::read_history(input))
     return std::nullopt;
   return agent::cluster_choice();
@@ -68,7 +59,7 @@ void write_content(byte_writer& output, view_content_ptr content) {
   output.bytes(response.body ? *response.body : std::string_view());
 }
 
-saved_content read_content(byte_reader& input, int format) {
+view_content_ptr read_content(byte_reader& input) {
   auto response = std::make_shared<http::rendered>();
   response->status =
       static_cast<int>(std::clamp<std::uint64_t>(input.varint(), 200, 500));
@@ -78,16 +69,7 @@ saved_content read_content(byte_reader& input, int format) {
   if (auto body = input.view();
       !body.empty() || !response->content_type.empty())
     response->body = std::make_shared<const std::string>(body);
-  saved_content saved{std::make_shared<const view_content>(response)};
-  if (format > 1)
-    return saved;
-  const bool is_read = input.boolean();
-  const auto index = input.varint();
-  saved.index = is_read ? index : 0;
-  saved.tells_consistency = input.boolean();
-  if (auto patch = input.view(); !patch.empty())
-    saved.content = packed_content(*response, patch);
-  return saved;
+  return std::make_shared<const view_content>(response);
 }
 
 void read_token(byte_reader& input, token_state& token, instant encoded_at) {
@@ -111,23 +93,6 @@ void read_fields(byte_reader& input, saved_copy& saved, instant encoded_at) {
   copy.through = input.varint();
   saved.seen = input.varint();
   copy.token->topic = notices::topic{input.u32()};
-}
-
-// Format 1 does not say what the host has seen of each subject, nor how.
-void read_first_format(byte_reader& input, saved_copy& saved,
-                       modify_index state_index, instant encoded_at) {
-  auto& copy = saved.fields;
-  input.boolean(); // whether it has key values, as its key says too
-  saved.packet = input.bytes();
-  copy.is_sample = saved.key.starts_with('s');
-  if (copy.is_sample)
-    saved.key.front() = static_cast<char>(copy_kind::dns);
-  copy.rights.has_known_expiry = copy.has_aliases = !saved.packet.empty();
-  copy.is_negative = dns::is_name_error(saved.packet);
-  copy.is_wanted = !saved.key.starts_with("h/v1/internal/");
-  copy.was_current = encoded_at - copy.confirmed_at <= restart_time;
-  copy.read_at = copy.confirmed_at;
-  copy.through = saved.seen = state_index;
 }
 
 void restore(stored_copy& copy, const saved_copy& saved) {
@@ -214,8 +179,8 @@ void answer_store::encode(std::string& bytes, instant now) {
     store_format::write_content(output, std::move(content));
 }
 
-bool answer_store::decode_copies(byte_reader& input, int format,
-                                 instant encoded_at, bool is_recent) {
+bool answer_store::decode_copies(byte_reader& input, instant encoded_at,
+                                 bool is_recent) {
   using namespace store_format;
   std::vector<saved_copy> decoded;
   for (auto key = input.bytes(); !key.empty(); key = input.bytes()) {
@@ -230,40 +195,28 @@ bool answer_store::decode_copies(byte_reader& input, int format,
     copy.rights.generation = copy.token->generation;
     copy.confirmed_at = encoded_at - read_span(input);
     copy.share = client_id{input.u64()};
-    if (format == 1)
-      read_first_format(input, saved, state_index_, encoded_at);
-    else
-      read_fields(input, saved, encoded_at);
+    read_fields(input, saved, encoded_at);
     copy.was_current = copy.was_current && is_recent;
     saved.content_number = input.varint();
   }
-  for (auto* index : {&shown_keys_, &shown_catalog_, &shown_forgotten_})
-    *index = format == 1 ? state_index_ : input.varint();
-  shown_before_reset_ = format == 1 ? 0 : input.varint();
+  for (auto* index :
+       {&shown_keys_, &shown_catalog_, &shown_forgotten_, &shown_before_reset_})
+    *index = input.varint();
   shown_prefixes_ = shown_keys_; // the file may lack the keys
   shown_ = state_index_;
-  std::vector<saved_content> contents;
+  std::vector<view_content_ptr> contents;
   for (auto& saved : decoded) {
     if (saved.content_number == contents.size())
-      contents.push_back(read_content(input, format));
+      contents.push_back(read_content(input));
     if (saved.content_number >= contents.size())
       return false;
-    auto [content, index, tells_consistency] = contents[saved.content_number];
-    if (format == 1) {
-      saved.fields.index = index;
-      saved.fields.tells_consistency = tells_consistency;
-    }
-    if (!saved.packet.empty())
-      content =
-          std::make_shared<const view_content>(http::text_reply(saved.packet));
     const auto request = store_request_for(saved.key, dns_);
     if (!request)
       continue;
     auto& copy = copies_.find_or_add(saved.fields.token, *request);
-    if (copy.content && saved.fields.is_sample)
-      continue;
     restore(copy, saved);
-    copies_.set_content(copy, content, saved.fields.share);
+    copies_.set_content(copy, contents[saved.content_number],
+                        saved.fields.share);
     copy.is_in_file = true;
     if (!may_write(copy)) // a setting was turned off
       copies_.erase(copy);
@@ -278,9 +231,9 @@ status answer_store::decode(std::string_view bytes, int format,
   byte_reader input(bytes);
   auto cluster = store_format::read_cluster(input, format);
   state_index_ = input.varint();
-  const bool was_in_outage = format == 1 || input.boolean();
+  const bool was_in_outage = input.boolean();
   if (!cluster ||
-      !decode_copies(input, format, encoded_at,
+      !decode_copies(input, encoded_at,
                      now - encoded_at <=
                          (was_in_outage ? store_format::outage_restart_time
                                         : store_format::restart_time))) {

@@ -21,7 +21,7 @@ bool is_hidden_by_acls(const stored_copy& copy) {
 
 } // namespace
 
-// A server that sends no notices does not know hashed tokens either.
+// Without notices, a copy is refreshed only with its token's secret.
 bool answer_store::can_refresh(const stored_copy& copy) const {
   return copy.token->secret || (copy.topic && copy.kind() != copy_kind::dns &&
                                 !copy.lacks_witness && notices_.is_supported());
@@ -90,8 +90,6 @@ answer_store::hashed_token_for(const stored_copy& copy, instant now) const {
 bool answer_store::accept_hashed(const stored_read& read, int status,
                                  const reply_facts& facts) {
   auto& token = *read.token;
-  if (facts.token_topic && token.topic == notices::topic::none)
-    token.topic = notices::topic{*facts.token_topic};
   if (status != hashed_token::refused_status)
     return facts.token_topic ||
            (facts.grant && facts.grant->rights == token_grant::no_acls);

@@ -372,7 +372,7 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
       review(*copy, now);
     }
   }
-  // A file of 0.5.0 has only responses, which a client's change would end.
+  // A client's change would end a response, but not the service's records.
   if (read.is_first && copy && copy->about.is_service && facts.read_from > 0)
     want_service(read, read.request.service, now);
   if (copy && copy->has_aliases && facts.read_from > 0)

@@ -344,9 +344,8 @@ void agent_view::advance_cached(instant now) {
   if (needs_refresh || !can_subscribe_ ||
       std::ranges::any_of(clients_, is_ahead))
     return start_fetch(0, {}, {}, now);
-  // A server of an earlier release checks the token only when it responds.
-  auto wait = snapshot_.stamp.empty() ? poll_interval() : subscription_wait;
-  start_fetch(snapshot_.index, wait, wait_parameter(wait), now);
+  start_fetch(snapshot_.index, subscription_wait,
+              wait_parameter(subscription_wait), now);
 }
 
 // A blocking query keeps waiting, or its client would repeat it at once.
@@ -408,8 +407,7 @@ void agent_view::on_cached_failure(const pending_fetch& fetch,
 
 void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
                               instant now) {
-  // Another server's certificate raises no index, nor do new permissions at a
-  // server before 0.6.0.
+  // Another server's certificate raises no index.
   // An evicted view has only its stamp to compare.
   bool is_changed = snapshot_.content ? snapshot_.content != reply.content
                                       : !snapshot_.stamp.empty() &&

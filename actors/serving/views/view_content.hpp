@@ -52,7 +52,7 @@ struct view_snapshot {
   std::optional<http::read_source> source;
   modify_index index = 0; // 0: the response has none, so it cannot block
   std::string version;    // empty: the server cannot send a delta against it
-  std::string stamp;      // empty from a server of an earlier release
+  std::string stamp;      // of the token's rights
   std::string scope;      // empty: the token needs its own subscription
   copy_rights rights;
   modify_index through = 0; // see `stored_copy`

@@ -1,8 +1,7 @@
 #pragma once
 
 // How an agent fetches its views. A fetch is a forwarded HTTP request with the
-// headers below, and a subscription is a series of blocking fetches. A server
-// of an earlier release ignores the headers that it does not know.
+// headers below, and a subscription is a series of blocking fetches.
 
 #include "http/read_options.hpp"
 

@@ -26,7 +26,7 @@ std::string number(double value) {
 std::string escape(std::string_view text) {
   std::string out;
   while (!text.empty()) {
-    auto rune = model::decode_rune(text);
+    auto rune = decode_rune(text);
     auto c = rune.value;
     if (c == '<')
       out += "&lt;";

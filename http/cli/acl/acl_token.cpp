@@ -126,7 +126,7 @@ int acl_bootstrap(call& c) {
     return c.refuse("Failed ACL bootstrapping", token);
   int code = acl.show(laid_out(token_layout, *token));
   if (!secret->empty() && text_of(*token, "SecretID") != *secret)
-    return c.refuse("The server runs an older release, which ignored the "
+    return c.refuse("The server is an older Consul, which ignored the "
                     "provided secret. Save the SecretID above.");
   return code;
 }

@@ -27,8 +27,8 @@ cluster_response(const client::client& api,
   if (response->status == 200)
     return parse_json_document(text.empty() ? "null" : text);
   if (text.empty() && response->status == 404)
-    return fail(errc::unsupported, "the agent is Consul or an earlier release "
-                                   "of praetor, and lacks this command");
+    return fail(errc::unsupported,
+                "the agent is Consul, which lacks this command");
   if (text.empty())
     return client::unexpected(*response);
   auto reason = client::explanation_of(*response);

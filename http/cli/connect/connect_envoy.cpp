@@ -286,8 +286,8 @@ error become_envoy(const envoy_options& how, const std::string& bootstrap,
   for (auto& one : words)
     raw.push_back(one.data());
   raw.push_back(nullptr);
-  // Envoy has its token in the bootstrap, and routes from an agent of an
-  // earlier release can read its environment.
+  // Envoy has its token in the bootstrap, and its configuration can read the
+  // environment.
   for (auto* name : {"CONSUL_HTTP_TOKEN", "PRAETOR_HTTP_TOKEN",
                      "CONSUL_HTTP_AUTH", "PRAETOR_HTTP_AUTH"})
     ::unsetenv(name);

@@ -1,38 +1,19 @@
 #include "http/cli/connect/envoy_version.hpp"
 
+#include "http/cli/systemd.hpp"
 #include "http/xds/versions.hpp"
 #include "protocol/base/public_text.hpp"
 
 #include <cstdlib>
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 namespace praetor::http::cli {
 
 // From "envoy  version: COMMIT/1.40.0/Clean/RELEASE"; empty if it says nothing
 // of the kind.
 std::string installed_envoy_version(std::string binary) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0)
-    return {};
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
-  char flag[] = "--version";
-  char* words[] = {binary.data(), flag, nullptr};
-  pid_t child = 0;
-  bool runs =
-      ::posix_spawnp(&child, words[0], &files, nullptr, words, environ) == 0;
-  ::posix_spawn_file_actions_destroy(&files);
-  ::close(ends[1]);
-  std::string said;
-  for (char c = 0; said.size() < 1024 && ::read(ends[0], &c, 1) == 1;)
-    said += c;
-  ::close(ends[0]);
-  if (runs)
-    ::waitpid(child, nullptr, 0);
+  const auto ran =
+      run_program({std::move(binary), "--version"}, std::chrono::seconds(30));
+  const auto said = ran ? ran->output : "";
   auto at = said.find("/1.");
   return at == said.npos ? ""
                          : said.substr(at + 1, said.find('/', at + 1) - at - 1);

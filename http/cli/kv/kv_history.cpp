@@ -21,7 +21,7 @@ constexpr const char* no_answer = "Error querying Consul agent: ";
 
 // Such an agent answers with what there is now.
 constexpr const char* no_versions =
-    "this agent's version does not support key history; upgrade the agent";
+    "the agent is Consul, which keeps no history of keys";
 
 // -- kv diff ------------------------------------------------------------------
 

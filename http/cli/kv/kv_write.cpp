@@ -264,7 +264,7 @@ int kv_import(call& c) {
     if (auto done = yes_or_no(*api, what); !done)
       return c.refuse(
           "Error! Failed writing data for key " + printable(entry.key), done);
-    c.say("Imported: " + (model::invalid_utf8(entry.key).empty()
+    c.say("Imported: " + (invalid_utf8(entry.key).empty()
                               ? printable(entry.key)
                               : encode_path(entry.key)));
   }

@@ -66,7 +66,7 @@ status validate_instance(const boost::json::value& service) {
   return model::check_limits(*definition);
 }
 
-// Older releases and disabled features respond in different ways.
+// Older versions of Consul and disabled features respond in different ways.
 bool reports_absent_feature(const client::response& response) {
   auto mentions = [&](std::string_view text) {
     return response.body.find(text) != std::string::npos;

@@ -130,18 +130,14 @@ int migrate_finish(call& c) {
   c.report(*report);
   for (const auto& line : doctor::printable_lines(text_of(*report, "Losses")))
     c.say(line);
-  const auto& is_abandoned = member_of(*report, "Abandoned");
-  if (is_abandoned == true)
+  if (truth_of(*report, "Abandoned"))
     return c.say("The migration was abandoned without a cut-over. The keys and "
                  "sessions stay in Consul, and hosts on praetor no longer have "
                  "them. To resume, run 'praetor migrate start'.");
   c.say("The migration has ended. The two clusters are independent.");
-  // A leader of an earlier release does not say which side has the data.
-  return is_abandoned.is_null()
-             ? 0
-             : c.say("Stop and disable Consul's servers now.\nReplace their "
-                     "addresses in retry_join on every host, and remove "
-                     "start_join.");
+  return c.say("Stop and disable Consul's servers now.\nReplace their "
+               "addresses in retry_join on every host, and remove "
+               "start_join.");
 }
 
 int migrate_status(call& c) {

@@ -137,7 +137,7 @@ std::string connection_flags(const client::overrides& given) {
 void explain_undo(call& c, const client::client& api, client::response& done) {
   auto undo = parse_json_document(done.headers["x-praetor-undo"]);
   if (!undo)
-    return; // Consul and earlier releases save nothing
+    return; // Consul and 0.6.0 save nothing
   const auto name = printable(text_of(*undo, "Name"));
   const auto server = printable(text_of(*undo, "Server"));
   const auto failure = printable(text_of(*undo, "Error"));

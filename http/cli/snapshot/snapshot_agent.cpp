@@ -132,7 +132,7 @@ status snapshot_saver::expire(const std::vector<stored_file>& files,
   if (auto others = inventory.describe_others(writer, given_.path);
       !others.empty())
     say("WARN",
-        "Snapshots of another cluster or an earlier release never expire: " +
+        "Snapshots that are not marked as this cluster's never expire: " +
             others);
   auto expired = inventory.expired_files(writer, saved_at, given_.retention());
   for (const auto& file : files)

@@ -37,20 +37,13 @@ result<client::response> download_snapshot(const client::client& api,
                   : named("Error saving snapshot", response.failure());
 }
 
-status verify_download(const client::request& request, const std::string& path,
-                       std::ostream& errors) {
+status verify_download(const std::string& path, std::ostream& errors) {
   auto file = snapshot_input::open(path, "");
   if (!file)
     return named("Error opening snapshot file for verify", file.failure());
   auto facts = read_snapshot(*file, errors);
   if (!facts)
     return named("Error verifying snapshot file", facts.failure());
-  const std::pair<std::string, std::string> for_consul("format", "consul");
-  if (std::ranges::count(request.query, for_consul) > 0 &&
-      !facts->producer.empty())
-    return fail(errc::unsupported,
-                "Error saving snapshot: the servers' version does not support "
-                "-format=consul; upgrade the servers first");
   return {};
 }
 
@@ -90,8 +83,7 @@ result<client::response> save_snapshot(const client::client& api,
                                        std::ostream& errors) {
   const interrupt_guard guard({.file_to_remove = unverified});
   auto response = download_snapshot(api, request, unverified, errors);
-  auto ok = response ? verify_download(request, unverified, errors)
-                     : response.failure();
+  auto ok = response ? verify_download(unverified, errors) : response.failure();
   if (ok && std::rename(unverified.c_str(), name.c_str()) != 0)
     ok = fail(errc::io, "Error renaming \"" + unverified + "\" to \"" + name +
                             "\": " + std::strerror(errno));

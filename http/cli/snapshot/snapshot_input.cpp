@@ -134,8 +134,8 @@ result<boost::json::value> fetch_backup_list(const client::client& api) {
   if (!response)
     return response.failure();
   if (response->status == 404)
-    return fail(errc::unsupported, "the agent or its server is Consul or an "
-                                   "earlier release of praetor");
+    return fail(errc::unsupported,
+                "the agent is Consul, which lacks this command");
   if (response->status != 200)
     return client::explained(*response);
   return parse_json_document(response->body);

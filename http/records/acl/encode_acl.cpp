@@ -70,12 +70,7 @@ public:
     if (asked_.form == read_form::first_token)
       fields_.field("ID", model::secret_text{one.secret}, model::blank::shown);
     describe(fields_, one);
-    // Secondary datacenters of older releases replicate with this read, and
-    // reject unknown fields.
-    bool may_be_replication = !one.local && !fields_.in_list &&
-                              found_.kind == acl_kind::token &&
-                              asked_.form == read_form::plain;
-    if (!one.user.empty() && !may_be_replication)
+    if (!one.user.empty())
       json_.field("User", one.user);
     if (asked_.form == read_form::with_datacenters)
       json_.field("Datacenter", one.datacenter);

@@ -5,6 +5,7 @@
 #include "http/records/catalog/encode_coordinate.hpp"
 #include "http/replies.hpp"
 #include "http/xds/versions.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/model/cluster_identity.hpp"
 
 #include <algorithm>
@@ -55,10 +56,10 @@ void write_raft_stats(json_writer& json, const raft_stats& raft) {
   auto servers = std::max<std::size_t>(1, raft.configuration.size());
   json.begin_object();
   json.field("applied_index", applied);
-  json.field("cluster_id", model::format_identifier(raft.cluster_id));
+  json.field("cluster_id", number_to_hex(raft.cluster_id));
   json.field("commit_index", applied);
   json.field("fsm_pending", "0"); // committed entries are applied immediately
-  json.field("generation", model::format_identifier(raft.generation));
+  json.field("generation", number_to_hex(raft.generation));
   json.field("last_contact", format_leader_contact(raft));
   json.field("last_log_index", applied);
   // A leader appends an entry at the start of its term.

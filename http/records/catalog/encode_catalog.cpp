@@ -201,7 +201,7 @@ void write(json_writer& json, const model::kv_entry& entry,
   json.field("LockIndex", entry.lock_index);
   json.field("Key", entry.key);
   // JSON replaces bytes that are not UTF-8, so "Key" alone names another key.
-  if (!model::invalid_utf8(entry.key).empty())
+  if (!invalid_utf8(entry.key).empty())
     json.field("KeyEscaped", encode_path(entry.key));
   json.field("Flags", entry.flags);
   json.key("Value");

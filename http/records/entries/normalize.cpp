@@ -28,8 +28,8 @@ struct input_normalizer {
     if (auto& upstream = defaults.upstreams->defaults)
       (*this)(*upstream);
   }
-  // Nomad sends an empty SDS object with every TLS block. Agents of earlier
-  // releases would take it for an SDS certificate and close the listener.
+  // Nomad sends an empty SDS object with every TLS block, which names no
+  // certificate.
   void operator()(model::ingress_gateway& gateway) const {
     auto drop_empty_sds = [](auto& tls) {
       if (tls.sds == model::sds_source())

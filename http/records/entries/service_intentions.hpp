@@ -26,7 +26,7 @@ result<service_intentions_entry> read_sources(lenient_reader& reader,
 
 /// Sets the IDs and times of intentions that are about to be proposed. Their
 /// times are a nanosecond apart, which records the order of the sources in a
-/// field that every release stores and replicates.
+/// field that is stored and replicated.
 void stamp_sources(std::vector<model::intention>& sources, wall_ns now,
                    const std::function<std::string()>& make_id);
 

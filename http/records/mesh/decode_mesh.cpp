@@ -119,7 +119,7 @@ result<model::config_entry> read_config_entry(std::string_view body) {
   auto kind = kind_of(*object);
   if (!kind)
     return kind.failure();
-  // Clients send this field empty, which must not need its feature gate.
+  // Clients send this field empty, which means that it is not set.
   for (auto& member : *object)
     if (is_weak_name(member.key(), "PrioritizeByLocality") &&
         is_unset(member.value()))

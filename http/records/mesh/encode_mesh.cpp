@@ -19,7 +19,7 @@ namespace {
 using model::blank;
 
 // A fingerprint of what an intention says, whoever asks. Clients compare it
-// with one they have kept, so it stays as the first release made it.
+// with one they have kept, so it must never change.
 std::string fingerprint_of(const model::intention& what) {
   std::string text;
   auto add = [&](const std::string& part) {

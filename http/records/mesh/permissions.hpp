@@ -1,6 +1,6 @@
 #pragma once
 
-// What intentions of later releases ask of single requests: permissions for
+// What intentions ask of single requests: permissions for
 // paths, headers and methods, and claims of tokens. Only proxies act on them;
 // here they are validated and kept as JSON.
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // Checks the routes of API gateways when they are written, and again when a
-// gateway is planned, because earlier releases stored them unchecked.
+// gateway is planned, because stored routes may be invalid.
 
 #include "protocol/base/result.hpp"
 #include "protocol/model/mesh/entries/api_gateway.hpp"

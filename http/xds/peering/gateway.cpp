@@ -24,18 +24,11 @@ using named_chains = std::map<std::string, message>;
 constexpr const char* gateway_certificate = "leaf:gateway/mesh";
 constexpr std::uint16_t default_peering_port = 8503;
 
-// A proxy on an older agent would treat the gateway as a local client, and so
-// ignore the intentions for the peer.
 instances proxies_for_peers(plan& to, const model::chain_target& target) {
   // The query for a chain may be ahead of the query for the exports.
   if (target.datacenter != to.mesh.site.datacenter)
     return {};
-  auto proxies = to.mesh.proxies_of(target);
-  if (std::erase_if(proxies,
-                    [](auto& proxy) { return !proxy.supports_peers; }) > 0)
-    to.complain("failed to export all instances: " + target.service +
-                ": an agent does not support cluster peering; upgrade it");
-  return proxies;
+  return to.mesh.proxies_of(target);
 }
 
 // TLS ends at the service's proxy, which authenticates the client.

@@ -41,8 +41,8 @@ struct external_address {
   int port = 0;
 };
 
-/// Empty if the service has no `Destination`. Skips invalid addresses, which an
-/// earlier release may have stored.
+/// Empty if the service has no `Destination`. Skips invalid addresses, which a
+/// stored entry may have.
 std::vector<external_address> external_addresses(
     mesh& view, const std::string& service,
     const std::optional<model::external_destination>& destination);

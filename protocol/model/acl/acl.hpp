@@ -175,12 +175,12 @@ inline constexpr span token_ttl_max = std::chrono::hours(24);
 
 // -- changes ------------------------------------------------------------------
 
-/// A policy or binding rule to be written has this as `modified` if the first
-/// release would refuse it: then later rules hold for it. The same text in an
-/// old log stays refused, whoever applies it.
+/// The `modified` of a policy or binding rule that needs the wider rules of
+/// builtin_policies.hpp. The same text without it stays refused, so that a
+/// stored log replays to the same state.
 inline constexpr modify_index by_later_rules = ~modify_index{0};
 /// The `modified` of a token, auth method or binding rule that is written
-/// under the rules of the feature gate `current-api` (acl_gate.hpp).
+/// under the current rules (acl_markers.hpp).
 inline constexpr modify_index by_current_rules = by_later_rules - 1;
 /// The `modified` of a policy that is written as a custom template.
 inline constexpr modify_index by_template_rules = by_later_rules - 8;

@@ -69,8 +69,7 @@ void describe(V& v, T& x) {
   v.field("Datacenters", datacenters, blank::left_out);
 }
 
-/// The log and snapshots store templated policies among the policy IDs. To an
-/// older release they are links to deleted policies, which grant nothing.
+/// The log and snapshots store templated policies among the policy IDs.
 void stored_policies(archive::plain<archive::writer>& out,
                      const acl_grants& grants);
 void stored_policies(archive::plain<archive::reader>& in, acl_grants& grants);

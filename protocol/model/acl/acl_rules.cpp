@@ -1,6 +1,7 @@
 #include "protocol/model/acl/acl_rules.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/hcl/hcl.hpp"
 #include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/query.hpp"
@@ -270,7 +271,7 @@ private:
       if (auto ok = take(about, name, one, is_prefix); !ok) {
         if (!one.is_in_list)
           return ok;
-        // Earlier releases skip this form, so the log must still accept it.
+        // Stored policies have this form, so the log must accept it.
         tolerate(ok.failure());
         auto denied = take(about, name, {one.name, "deny", ""}, is_prefix);
         PRAETOR_ASSERT(denied);
@@ -339,20 +340,16 @@ const char* name_of(access one) {
 }
 
 std::string json_quoted(std::string_view text) {
-  constexpr char digits[] = "0123456789abcdef";
   std::string out = "\"";
   for (char c : text) {
     auto byte = static_cast<unsigned char>(c);
     if (c == '"' || c == '\\')
       out += '\\';
     // HCL would evaluate "${...}", so the "$" is escaped.
-    if (byte < 0x20 || c == '$') {
-      out += "\\x";
-      out += digits[byte >> 4];
-      out += digits[byte & 15];
-    } else {
+    if (byte < 0x20 || c == '$')
+      out += "\\x" + to_hex(byte);
+    else
       out += c;
-    }
   }
   return out + "\"";
 }

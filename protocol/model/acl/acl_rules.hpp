@@ -19,8 +19,7 @@ result<acl_rules> parse_acl_rules(std::string_view text,
 
 /// Rejects, in a policy that is about to be proposed, what `parse_acl_rules`
 /// must tolerate because stored policies contain it: unknown names, repeated
-/// attributes, and invalid rules that earlier releases ignore. The parser reads
-/// the latter as "deny".
+/// attributes, and invalid rules. The parser reads the latter as "deny".
 status check_new_rules(std::string_view text);
 
 /// Writes rules as text that parses to the same rules.

@@ -84,15 +84,4 @@ acl_binding_rule_put put_rule(acl_binding_rule made, const std::string& type,
   return {std::move(made), must_exist};
 }
 
-bool is_of_later_release(const acl_change& change) {
-  if (auto* put = std::get_if<acl_policy_put>(&change.what))
-    return put->policy.modified == by_later_rules ||
-           put->policy.id == read_only_policy_id;
-  if (auto* put = std::get_if<acl_binding_rule_put>(&change.what))
-    return put->rule.modified == by_later_rules;
-  auto* gone = std::get_if<acl_remove>(&change.what);
-  return gone && gone->what == acl_remove::kind::policy &&
-         gone->id == read_only_policy_id;
-}
-
 } // namespace praetor::model

@@ -1,7 +1,7 @@
 #pragma once
 
-// The policies that every cluster has, and how changes are marked which the
-// first release would refuse.
+// The policies that every cluster has, and the changes that need the marker
+// `by_later_rules`.
 
 #include "protocol/model/acl/acl.hpp"
 
@@ -28,8 +28,5 @@ acl_policy_put put_policy(acl_policy made, bool must_exist);
 /// method.
 acl_binding_rule_put put_rule(acl_binding_rule made, const std::string& type,
                               bool must_exist);
-
-/// Whether a server of the first release would not do what the others do.
-bool is_of_later_release(const acl_change& change);
 
 } // namespace praetor::model

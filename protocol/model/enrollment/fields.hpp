@@ -59,8 +59,7 @@ void fields(auto& a, is_a<host_record> auto& x) {
   a.flag(is_replaced);
 }
 
-/// Ends a stored token or host. It is omitted unless the record is ephemeral,
-/// so that earlier releases can read all others.
+/// Ends a stored token or host. It is omitted unless the record is ephemeral.
 template <class Archive, class Record>
 void ephemeral_fields(Archive& a, Record& x) {
   if constexpr (is_a<Archive, reader>) {

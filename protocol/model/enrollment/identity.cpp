@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::uint64_t host_format_version = 1;
 
-// Messages of earlier releases end before the fields that were added later.
+// A message or a saved identity may end before its optional fields.
 bool has_later_host_fields(const archive::writer&) {
   return true;
 }

@@ -28,7 +28,7 @@ struct host_request {
   std::string node_id;
   std::string agent_token;
 
-  // Release 0.4.0 neither sends nor reads these.
+  // These are optional on the wire.
   wall_ns clock = 0;
   /// If set, the servers of any other cluster respond with `errc::conflict`.
   std::string cluster_id;

@@ -156,7 +156,7 @@ status identity_refresh::accept(const refresh_attempt& attempt,
   own = std::move(trust);
   identity_.is_founding = false;
   identity_.first_tokens.clear();
-  // A release without ephemeral hosts has not saved this.
+  // A saved identity may lack this.
   identity_.host.forget_after = response->host.forget_after;
   if (!is_outdated && !response->servers.empty()) {
     identity_.servers = response->servers;

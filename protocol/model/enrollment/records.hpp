@@ -129,8 +129,7 @@ struct host_revoke {
   wall_ns now = 0;
 };
 
-// The following changes need `feature_id::ephemeral_hosts`. They change nothing
-// if the host is not in the expected state.
+// The following changes do nothing if the host is not in the expected state.
 
 /// Deletes an ephemeral host's ACL tokens, and frees its name.
 struct host_forget {

@@ -1,6 +1,7 @@
 #include "protocol/model/filter/filter_text.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <limits>
 
@@ -16,10 +17,6 @@ int digit_of(char c) {
   if (c >= 'A' && c <= 'F')
     return c - 'A' + 10;
   return 99;
-}
-
-bool is_surrogate(char32_t rune) {
-  return rune >= 0xD800 && rune <= 0xDFFF;
 }
 
 // Reads `count` digits of a base from the front.
@@ -99,61 +96,7 @@ std::string conversion_text(const char* function, std::string_view text,
 
 } // namespace
 
-decoded_rune decode_rune(std::string_view text) {
-  PRAETOR_ASSERT(!text.empty());
-  auto byte = [&](std::size_t i) {
-    return static_cast<unsigned char>(text[i]);
-  };
-  unsigned char lead = byte(0);
-  if (lead < 0x80)
-    return {lead, 1, true};
-  std::size_t width = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-  if (lead < 0xC2 || lead > 0xF4 || text.size() < width)
-    return {rune_error, 1, false};
-  char32_t value = lead & (0x7FU >> width);
-  for (std::size_t i = 1; i < width; ++i) {
-    if ((byte(i) & 0xC0) != 0x80)
-      return {rune_error, 1, false};
-    value = value << 6 | (byte(i) & 0x3FU);
-  }
-  constexpr char32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-  if (value < smallest[width] || value > rune_max || is_surrogate(value))
-    return {rune_error, 1, false};
-  return {value, width, true};
-}
-
-void append_rune(std::string& out, char32_t rune) {
-  PRAETOR_ASSERT(rune <= rune_max);
-  if (is_surrogate(rune))
-    rune = rune_error;
-  auto push = [&](char32_t byte) { out.push_back(static_cast<char>(byte)); };
-  if (rune < 0x80)
-    return push(rune);
-  if (rune < 0x800)
-    push(0xC0 | rune >> 6);
-  else if (rune < 0x10000)
-    push(0xE0 | rune >> 12);
-  else
-    push(0xF0 | rune >> 18);
-  if (rune >= 0x10000)
-    push(0x80 | (rune >> 12 & 0x3F));
-  if (rune >= 0x800)
-    push(0x80 | (rune >> 6 & 0x3F));
-  push(0x80 | (rune & 0x3F));
-}
-
-std::string_view invalid_utf8(std::string_view text) {
-  while (!text.empty()) {
-    auto rune = decode_rune(text);
-    if (!rune.valid)
-      break;
-    text.remove_prefix(rune.width);
-  }
-  return text;
-}
-
 std::string quote_text(std::string_view text) {
-  constexpr char hex[] = "0123456789abcdef";
   std::string out = "\"";
   while (!text.empty()) {
     auto rune = decode_rune(text);
@@ -166,8 +109,7 @@ std::string quote_text(std::string_view text) {
     } else if (rune.value == 0x7F) {
       out += "\\u007f";
     } else if (!rune.valid || rune.value < 0x20) {
-      auto byte = static_cast<unsigned char>(c);
-      out += {'\\', 'x', hex[byte >> 4], hex[byte & 15]};
+      out += "\\x" + to_hex(c);
     } else {
       out += text.substr(0, rune.width);
     }

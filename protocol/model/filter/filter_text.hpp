@@ -1,7 +1,9 @@
 #pragma once
 
-// Text as Go reads it: runes of UTF-8, quoted strings with their escapes, and
-// numbers in several bases.
+// Text as Go reads it: quoted strings with their escapes, and numbers in
+// several bases.
+
+#include "protocol/base/utf8.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -10,22 +12,6 @@
 #include <string_view>
 
 namespace praetor::model {
-
-struct decoded_rune {
-  char32_t value = 0;
-  std::size_t width = 1; // bytes
-  bool valid = true;     // else U+FFFD, one byte wide
-};
-
-inline constexpr char32_t rune_max = 0x10FFFF;
-inline constexpr char32_t rune_error = 0xFFFD;
-
-/// The first rune of a text that is not empty.
-decoded_rune decode_rune(std::string_view text);
-void append_rune(std::string& out, char32_t rune);
-/// The rest of the text from the first byte that is not UTF-8; empty when all
-/// of it is.
-std::string_view invalid_utf8(std::string_view text);
 
 /// The text in double quotes, with escapes for what is not printable.
 std::string quote_text(std::string_view text);

@@ -8,7 +8,7 @@
 namespace praetor::model {
 
 /// The protocol of a valid chain. By default the chain may have any size,
-/// because servers of all releases must accept the same log entries.
+/// because stored logs must replay to the same state.
 result<std::string> chain_protocol(const std::string& service,
                                    const entry_source& entries,
                                    expansion_budget budget = {});

@@ -376,9 +376,9 @@ void normalize(config_entry& entry);
 /// apply the log, so new restrictions belong into http/records/entries/.
 /// Errors are worded as in Consul.
 status check_entry(const config_entry& entry);
-/// The same with three restrictions of servers without the `current-api`
-/// feature: one split per destination, one service per gRPC or HTTP/2 ingress
-/// listener, and only peers as consumers.
+/// The same with the three restrictions of a log entry without
+/// `relaxed_put_tag`: one split per destination, one service per gRPC or HTTP/2
+/// ingress listener, and only peers as consumers.
 status check_entry_strictly(const config_entry& entry);
 
 bool is_domain_name(std::string_view host);

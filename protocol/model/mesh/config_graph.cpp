@@ -263,7 +263,7 @@ status check_chain_sizes(const entry_source& entries, entry_kind kind,
                          const config_entry_ptr& next) {
   if (kind >= entry_kind::exported_services)
     return {};
-  // An oversized chain of an earlier release must be removable step by step.
+  // A stored chain that is too large must be removable step by step.
   if (!next && (!entries.find(kind, name) || !measure_chain(name, entries)))
     return {};
   changed_source after(entries, kind, name, next);

@@ -305,8 +305,8 @@ private:
     }
     if (detail_ == chain_detail::nodes)
       return targets;
-    // A target that does not resolve is skipped. Failing would reject log
-    // entries that servers of earlier releases apply.
+    // A target that does not resolve is skipped. Failing would reject
+    // entries that stored logs have applied.
     for (auto& [service, subset, name_space, datacenter, peer] : to.targets) {
       if (!budget_.spend(sizeof(place) + where.service.size() + service.size() +
                          peer.size()))

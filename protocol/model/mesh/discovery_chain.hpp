@@ -44,8 +44,8 @@ struct chain_request {
   std::string protocol;
   std::string mesh_gateway_mode;
   span connect_timeout{};
-  /// False while the log is applied, because earlier releases skip the targets
-  /// in peers, and all servers must accept the same entries.
+  /// False while the log is applied, because the targets in peers must not
+  /// change which entries of a stored log are accepted.
   bool follows_peers = false;
 };
 

@@ -41,7 +41,7 @@ struct intention {
   std::string updated_at;
   modify_index created = 0;
   modify_index modified = 0;
-  /// What later releases ask of single requests, as JSON: only proxies act on
+  /// What it asks of single requests, as JSON: only proxies act on
   /// it. To everybody else, an intention with permissions allows nothing.
   stored_permissions permissions_json;
   stored_requirement token_json; // of all intentions for the destination

@@ -7,8 +7,6 @@
 #include "protocol/model/later_fields.hpp"
 #include "protocol/model/mesh/entries/entry_codec.hpp"
 
-#include <algorithm>
-
 namespace praetor::model {
 namespace {
 
@@ -17,9 +15,9 @@ using archive::is_a;
 using archive::reader;
 using archive::writer;
 
-// Replaces the position of a `config_put` that `needs_current_api`. Earlier
-// releases logged such entries under the usual position and then rejected
-// them, so a replay has to reject those as well.
+// Replaces the position of a `config_put` that `needs_relaxed_rules`. Stored
+// logs have such entries under the usual position too, where they were
+// rejected, so a replay has to reject those as well.
 constexpr std::uint8_t relaxed_put_tag = 0x40;
 static_assert(std::variant_size_v<any_mesh_change> <= relaxed_put_tag);
 
@@ -187,45 +185,7 @@ result<T> decode_one(std::string_view bytes) {
   return decode_by<T>(bytes, [](reader& r, T& made) { fields(r, made); });
 }
 
-bool has_source_peer(const mesh_change& change) {
-  auto is_from_peer = [](const intention& rule) {
-    return !peer_of(rule.source).empty();
-  };
-  if (auto* put = std::get_if<intention_put>(&change))
-    return is_from_peer(put->what);
-  auto* set = std::get_if<intentions_set>(&change);
-  return set && std::ranges::any_of(set->all, is_from_peer);
-}
-
-} // namespace
-
-PRAETOR_COPIES(mesh_change);
-
-std::string encode_change(const mesh_change& what) {
-  return archive::written([&](writer& w) {
-    w.out.u8(needs_current_api(what) ? relaxed_put_tag
-                                     : static_cast<std::uint8_t>(what.index()));
-    std::visit([&](auto& one) { fields(w, one); }, what);
-  });
-}
-
-bool is_of_later_release(const mesh_change& what) {
-  if (std::holds_alternative<config_remove_if>(what))
-    return true;
-  // The first release would refuse an intention without an action.
-  auto is_later = [](const intention& one) {
-    return !one.permissions_json.empty() || !one.token_json.empty();
-  };
-  if (auto* one = std::get_if<intention_put>(&what))
-    return is_later(one->what);
-  if (auto* set = std::get_if<intentions_set>(&what))
-    return std::any_of(set->all.begin(), set->all.end(), is_later);
-  auto* put = std::get_if<config_put>(&what);
-  return put && (kind_of(put->entry) >= entry_kind::exported_services ||
-                 has_named_fields(put->entry.body));
-}
-
-bool needs_current_api(const mesh_change& change) {
+bool needs_relaxed_rules(const mesh_change& change) {
   auto* put = std::get_if<config_put>(&change);
   if (!put)
     return false;
@@ -234,35 +194,17 @@ bool needs_current_api(const mesh_change& change) {
   return !check_entry_strictly(entry) && check_entry(entry);
 }
 
-status adapt_to_older_servers(mesh_change& change) {
-  if (has_source_peer(change))
-    return fail(
-        errc::unavailable,
-        "an intention with a source peer requires the current-api feature (see "
-        "'praetor operator features'): upgrade all servers first");
-  if (std::holds_alternative<federation_states_set>(change))
-    return fail(errc::unavailable,
-                "WAN federation through mesh gateways requires the current-api "
-                "feature (see 'praetor operator features'): upgrade all "
-                "servers first");
-  if (std::holds_alternative<virtual_ips_enable>(change) ||
-      std::holds_alternative<manual_virtual_ips_set>(change))
-    return fail(errc::unavailable,
-                "virtual IPs require the current-api feature (see 'praetor "
-                "operator features'): upgrade all servers first");
-  auto* put = std::get_if<config_put>(&change);
-  if (needs_current_api(change))
-    return fail(errc::unavailable,
-                "this config entry requires the current-api feature (see "
-                "'praetor operator features'): upgrade all servers first");
-  auto* router = put ? std::get_if<service_router>(&put->entry.body) : nullptr;
-  if (!router || !router->routes)
-    return {};
-  for (auto& [match, destination] : *router->routes)
-    if (match && match->http && !match->http->methods.empty() && destination &&
-        destination->name_space.empty())
-      destination->name_space = default_namespace;
-  return {};
+} // namespace
+
+PRAETOR_COPIES(mesh_change);
+
+std::string encode_change(const mesh_change& what) {
+  return archive::written([&](writer& w) {
+    w.out.u8(needs_relaxed_rules(what)
+                 ? relaxed_put_tag
+                 : static_cast<std::uint8_t>(what.index()));
+    std::visit([&](auto& one) { fields(w, one); }, what);
+  });
 }
 
 result<mesh_change> decode_change(std::string_view bytes) {
@@ -273,7 +215,7 @@ result<mesh_change> decode_change(std::string_view bytes) {
         is_relaxed = tag == relaxed_put_tag;
         change_fields(r, made, is_relaxed ? 0 : tag);
       });
-  if (change && !is_relaxed && needs_current_api(*change))
+  if (change && !is_relaxed && needs_relaxed_rules(*change))
     return bad_input("the config entry is not valid in the release of the "
                      "agent that wrote it");
   return change;

@@ -95,14 +95,6 @@ struct mesh_change : any_mesh_change {
 };
 
 std::string encode_change(const mesh_change& what);
-/// Whether servers of the first release cannot read the change or the entry
-/// that it writes: they would leave it out of their state without a word.
-bool is_of_later_release(const mesh_change& what);
-/// Whether servers without the `current-api` feature would reject the change.
-bool needs_current_api(const mesh_change& change);
-/// Fails for such a change. Otherwise adds the defaults that those servers fill
-/// in when they apply it, so that all servers store the same entry.
-status adapt_to_older_servers(mesh_change& change);
 result<mesh_change> decode_change(std::string_view bytes);
 
 /// The serialization of single records, for snapshots.

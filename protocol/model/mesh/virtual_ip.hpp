@@ -26,7 +26,7 @@ struct service_virtual_ips {
 };
 
 /// From this command on, servers assign virtual IPs while they apply the log.
-/// Earlier releases assign none, so the log has to mark the beginning.
+/// The entries before it must replay without any.
 struct virtual_ips_enable {
   bool operator==(const virtual_ips_enable&) const = default;
 };

@@ -17,7 +17,7 @@ void migration_fields(Archive& a, T& record) {
   a.small(phase, migration_phase::rolling_back);
   in_order(a, failure, pause, force, warnings, own_acls, consul_index,
            pending_restore, key_list_floor, epoch, created, modified);
-  // Without hosts, the record has the format of earlier releases.
+  // A stored record may end before the hosts.
   if constexpr (std::is_same_v<Archive, archive::reader>) {
     if (!a.in.at_end())
       in_order(a, hosts);

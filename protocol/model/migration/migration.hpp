@@ -47,7 +47,7 @@ struct migration {
   /// The IDs of the tokens, policies and roles that only this cluster has. It
   /// has no value until Consul's ACLs are first copied. A rollback adds digests
   /// of the config entries that it exports, because the format is fixed and
-  /// every release ignores unknown IDs.
+  /// unknown IDs are ignored.
   std::optional<std::vector<std::string>> own_acls;
   /// The index of the last archive that an unfinished rollback sent to Consul.
   modify_index pending_restore = 0;
@@ -56,7 +56,7 @@ struct migration {
   modify_index key_list_floor = 0;
 
   /// The sorted names of all client agents that a leader has seen on either
-  /// side. Storing any needs the feature `large-restores`.
+  /// side.
   std::vector<std::string> hosts;
 
   // Applying the log sets the remaining fields.

@@ -254,8 +254,7 @@ status acl_changer::operator()(const model::acl_auth_method_put& asked) {
       return bad_input("the Type field of an Auth Method is immutable");
     made.created = old->created;
   }
-  // Logs of earlier releases may have such a method, which they rejected. It
-  // has no state key.
+  // A stored log may have such a method without a state key, which it rejected.
   bool is_oidc =
       made.type == model::oidc_method_type && !made.state_key.empty();
   if (made.type != "jwt" && made.type != "kubernetes" && !is_oidc)

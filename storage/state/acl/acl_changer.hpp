@@ -4,7 +4,7 @@
 // include this.
 
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/acl_markers.hpp"
 #include "storage/state/acl/template_links.hpp"
 
 #include <algorithm>

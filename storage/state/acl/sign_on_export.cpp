@@ -11,22 +11,6 @@ std::vector<std::string> sign_on_methods(const acl_table& table) {
   return names;
 }
 
-bool has_sign_on_records(const acl_table& table) {
-  bool found = !sign_on_methods(table).empty();
-  // A secondary datacenter has the tokens without their method.
-  table.tokens().each("", [&](const auto&, const auto& token) {
-    found = found || !token->user.empty();
-    return !found;
-  });
-  // Used logins outlive their method.
-  constexpr std::string_view used_login_prefix = "f";
-  table.each_record_from(used_login_prefix, [&](const auto& key, const auto&) {
-    found = found || key.starts_with(used_login_prefix);
-    return false;
-  });
-  return found;
-}
-
 acl_table without_sign_on(const acl_table& table) {
   auto remaining = table;
   for (const auto& name : sign_on_methods(table)) {

@@ -10,9 +10,6 @@ namespace praetor::storage {
 /// The names of the auth methods that Consul does not get.
 std::vector<std::string> sign_on_methods(const acl_table& table);
 
-/// Whether the table needs the feature gate `single-sign-on`.
-bool has_sign_on_records(const acl_table& table);
-
 /// Removes these methods with their binding rules and tokens.
 acl_table without_sign_on(const acl_table& table);
 

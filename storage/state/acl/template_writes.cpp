@@ -82,7 +82,7 @@ status prepare_template_put(model::acl_policy_put& put,
   if (auto ok = model::check_new_rules(record.rules); !ok)
     return ok;
   auto stored = table.custom_template(name);
-  // Repeating the rules that an earlier release has accepted grants nothing.
+  // Repeating the stored rules grants nothing.
   if (!stored || stored->rules != record.rules)
     if (auto ok = parsed->check_isolation(); !ok)
       return ok;

@@ -25,7 +25,7 @@ public:
   void add(edit step) { edits_.push_back(std::move(step)); }
 
   /// Leaves the net change of each record, in key order. The history and the
-  /// floors depend on that order, and must be equal in all releases.
+  /// floors depend on that order, so it must never change.
   void merge() {
     if (!std::ranges::is_sorted(edits_, {}, &edit::key))
       std::ranges::stable_sort(edits_, {}, &edit::key);

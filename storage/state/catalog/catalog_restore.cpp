@@ -62,7 +62,7 @@ status catalog_table::restore(model::node record) {
   if (nodes_.find(folded))
     return twice("node", record.name);
   if (has_unique_id(record)) {
-    // Snapshots of earlier releases can have IDs that differ only in case.
+    // Stored snapshots can have IDs that differ only in case.
     if (auto owner = node_by_id(record.id); owner && owner->id == record.id)
       return twice("node id", record.id);
     node_ids_.put(fold(record.id), folded);

@@ -48,7 +48,7 @@ bool shows_node(const catalog_table& in, const member_view& member) {
 // Until that check is gone, nobody else gets the name.
 bool is_replaced(const catalog_table& in, const member_view& member) {
   auto known = in.node(member.name);
-  // Applying the log also takes a service's check for this, in all releases.
+  // Applying the log also takes a service's check for this.
   auto health = in.check(member.name, alive_check);
   return known && !known->id.empty() && !member.id.empty() &&
          !model::equal_folded(known->id, member.id) && health &&

@@ -148,10 +148,4 @@ void shrink_floor(state& on, modify_index at,
   step.finish(changes);
 }
 
-bool has_discovery_rules(const state& from) {
-  return std::ranges::any_of(
-      mesh_of(from).entry_records().values(""),
-      [](const auto& entry) { return has_discovery_rule(entry.get()); });
-}
-
 } // namespace praetor::storage

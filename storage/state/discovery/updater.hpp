@@ -26,7 +26,4 @@ void shrink_floor(state& on, modify_index at,
                   const model::floor_shrink& command,
                   model::change_set& changes);
 
-/// Whether the state needs the feature `discovery-rules`.
-bool has_discovery_rules(const state& from);
-
 } // namespace praetor::storage

@@ -288,17 +288,6 @@ bool is_ephemeral_node(const state& from, std::string_view node) {
          from.enrollment->forgotten_names.get(model::fold(node));
 }
 
-bool has_ephemeral_records(const state& from) {
-  auto has_any = [](const auto& records) {
-    return std::ranges::any_of(records.values(""), [](const auto& record) {
-      return record->forget_after != span{};
-    });
-  };
-  const auto& table = from.enrollment;
-  return table && (has_any(table->tokens) || has_any(table->hosts) ||
-                   has_any(table->revoked) || has_any(table->forgotten));
-}
-
 status check_host_record(const model::host_record& host) {
   const auto& accessor = host.agent_token.accessor;
   if (host.id.empty() || !is_uuid(accessor) ||

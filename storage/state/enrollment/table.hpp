@@ -46,7 +46,6 @@ host_ptr find_forgotten_host(const state& from, std::string_view id);
 
 /// Whether the node's latest host is ephemeral. It may be forgotten.
 bool is_ephemeral_node(const state& from, std::string_view node);
-bool has_ephemeral_records(const state& from);
 
 status check_host_record(const model::host_record& host);
 /// Whether the host's join token is usable, and may take the host's name.

@@ -45,11 +45,7 @@ std::string key_restorer::subject() const {
 status key_restorer::look_back(const state& now) {
   auto newest = newest_index(now);
   auto& journal = now.journal;
-  if (!when_)
-    return fail(errc::unavailable,
-                "keys cannot be restored while a server runs an older release; "
-                "see praetor operator features");
-  if (!journal.is_kept())
+  if (!when_ || !journal.is_kept())
     return fail(errc::not_found,
                 "the change history is disabled: journal.enabled is false");
   if (asked_.at > newest)

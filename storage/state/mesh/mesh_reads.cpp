@@ -197,8 +197,7 @@ modify_index gateways_changed(const state& from, entry_kind kind,
     return 0;
   modify_index newest = from.mesh->links_changed();
   for (auto& gateway : from.mesh->list(kind)) {
-    // A narrower index would be lower than the one that earlier releases
-    // report.
+    // A narrower index would be lower than one that a client may have seen.
     if (has_wildcard(*gateway))
       newest = std::max(newest, links_index(from, true));
     if (is_behind(from, *gateway, service))

@@ -26,8 +26,8 @@ std::string server_peering_address(const catalog_table& catalog,
 std::vector<std::string> advertised_peering_addresses(const state& from);
 
 /// The addresses that replace those of a peer's token. The servers' LAN
-/// addresses come last, because the tokens of earlier releases had only these,
-/// and their dialers may have no route to the others.
+/// addresses come last, because a dialer whose token had only these may have
+/// no route to the others.
 std::vector<std::string> peering_reconnect_addresses(const state& from);
 
 /// The addresses that this cluster tries in turn. As in Consul, the peer's own

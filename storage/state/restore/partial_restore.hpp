@@ -2,8 +2,7 @@
 
 // Restores a part of an archived state: one tree of keys, one service, or the
 // records of one kind. The part becomes what it was in the archive, and all
-// else stays. It goes through the log as the commands that clients send, so
-// every release of the servers can apply them.
+// else stays. It goes through the log as the commands that clients send.
 
 #include "storage/state/store.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Repairs the damage that earlier releases wrote into snapshots (FORMATS.md).
+// Repairs the known kinds of damage in stored snapshots (FORMATS.md).
 // A repair depends only on the stream, so all servers derive the same state.
 // Any other inconsistency remains an error.
 

@@ -41,7 +41,4 @@ ROWS = [
                r"path:$HOME/[\w-]{27}.sock.*MetricsServiceConfig"),
     Adds(KEY + "telemetry_collector_bind_socket_dir", "$HOME",
          r"name:consul-telemetry-collector:$HOME/[\w-]{27}.sock"),
-    # For the bootstraps of 0.4.0.
-    Adds(KEY + "telemetry_collector_bind_socket_dir", "$HOME",
-         r"name:consul-telemetry-collector:$HOME/[0-9a-f]{16}.sock"),
 ]

@@ -90,7 +90,7 @@ struct json_sequence {
   }
 };
 
-// Writes all fields, as the API shows them: earlier releases serve this text.
+// Writes all fields, as the API shows them, because this text is stored.
 struct value_writer {
   json_sequence members;
 
@@ -263,12 +263,6 @@ void body_fields(archive::reader& input, entry_body& body) {
   std::visit(
       [&](auto& fields) { entry_codec::read_body(input, fields, tag != kind); },
       body);
-}
-
-bool has_named_fields(const entry_body& body) {
-  return static_cast<entry_kind>(body.index()) >
-             entry_kind::exported_services ||
-         !entry_codec::section_of(body).empty();
 }
 
 entry_body without_named_fields(const entry_body& body) {

@@ -12,12 +12,10 @@
 namespace praetor::model {
 
 void body_fields(archive::writer& output, const entry_body& body);
-/// Ignores JSON that does not fit the model: earlier releases apply an entry
-/// whatever its JSON is, and all servers must agree.
+/// Ignores JSON that does not fit the model, because stored logs have such
+/// entries and must replay to the same state.
 void body_fields(archive::reader& input, entry_body& body);
 
-/// Whether the stored form has JSON, which the first release cannot read.
-bool has_named_fields(const entry_body& body);
 /// The body with only the fields of the positional section.
 entry_body without_named_fields(const entry_body& body);
 

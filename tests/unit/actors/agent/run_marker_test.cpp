@@ -4,7 +4,6 @@
 
 #include <doctest/doctest.h>
 
-#include <filesystem>
 #include <fstream>
 
 namespace praetor::actors::run_marker_test {
@@ -24,16 +23,6 @@ TEST_CASE("an agent has run recently until the limit or a reboot") {
     std::ofstream(data.path() + "/running") << damaged;
     CHECK_FALSE(has_run_recently(data.path(), {"a", 101}, 1min));
   }
-}
-
-TEST_CASE("a release without the marker has run if it saved its members") {
-  const tests::scratch data;
-  std::filesystem::create_directory(data.path() + "/serf");
-  std::ofstream(data.path() + "/serf/members") << "members";
-  auto now = read_host_uptime();
-  CHECK(has_run_recently(data.path(), now, 1min));
-  now.booted_at += now.seconds + 3600;
-  CHECK_FALSE(has_run_recently(data.path(), now, 1min));
 }
 
 } // namespace praetor::actors::run_marker_test

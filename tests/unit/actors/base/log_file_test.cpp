@@ -139,34 +139,8 @@ TEST_CASE("a file that cannot be written is refused by name") {
   CHECK(fs::is_character_file("/dev/null"));
 }
 
-TEST_CASE("syslog gets each line with its facility and severity") {
-  scratch in;
-  auto path = in.path("socket");
-  int daemon = ::socket(AF_UNIX, SOCK_DGRAM, 0);
-  REQUIRE(daemon >= 0);
-  sockaddr_un where{};
-  where.sun_family = AF_UNIX;
-  std::strcpy(where.sun_path, path.c_str());
-  REQUIRE(::bind(daemon, reinterpret_cast<sockaddr*>(&where), sizeof where) ==
-          0);
-  auto to = syslog_writer::open("local3", path);
-  REQUIRE(to.has_value());
-  to->write(4, "agent: hot");
-  char text[256] = {};
-  auto size = ::recv(daemon, text, sizeof text - 1, MSG_DONTWAIT);
-  REQUIRE(size > 0);
-  std::string_view line(text);
-  CHECK(line.starts_with("<156>")); // 19 * 8 + 4
-  CHECK(line.ends_with(" consul[" + std::to_string(::getpid()) +
-                       "]: agent: hot"));
-  ::close(daemon);
-}
-
-TEST_CASE("a syslog that is not there, or an unknown facility, is refused") {
-  CHECK(syslog_writer::open("LOCAL0", "/nowhere/log").failure().text ==
-        "enable_syslog: failed to connect to the syslog daemon at "
-        "/nowhere/log: No such file or directory");
-  CHECK(syslog_writer::open("bogus", "/dev/log").failure().text ==
+TEST_CASE("an unknown syslog facility is refused") {
+  CHECK(start_syslog("bogus").failure().text ==
         "syslog_facility: invalid syslog facility: bogus");
   CHECK(syslog_facility_number("daemon") == 3);
   CHECK(syslog_facility_number("") < 0);

@@ -1,6 +1,7 @@
 #include "actors/gossip/member_reconciler.hpp"
 
 #include "actors/raft/generation.hpp"
+#include "protocol/base/uuid.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
@@ -467,7 +468,7 @@ struct recovery_fixture : keeper_fixture {
     auto member = make_member(name, true);
     member.at.host = host;
     member.tags = gossip::pack_tags(gossip::merge_tags(
-        member.tags, {{"gen", model::format_identifier(identity.id.key())}}));
+        member.tags, {{"gen", number_to_hex(identity.id.key())}}));
     carrier.reports[host + ":8300"] = {"id-" + name, identity.id.generation,
                                        identity};
     news(change::updated, member);
@@ -584,7 +585,7 @@ TEST_CASE("a restart in a large pool joins a few members first") {
 TEST_CASE_FIXTURE(keeper_fixture, "only a server in Raft closes a gate") {
   auto is_open = [&] {
     world.pass(autopilot_interval);
-    return raft.readers->gossip.allows(gossip::feature_id::enrollment);
+    return raft.readers->gossip.allows(gossip::feature_id::release_0_7);
   };
   auto me = make_member("me", true);
   auto tags = gossip::merge_tags(me.tags, {});

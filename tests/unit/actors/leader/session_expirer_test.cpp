@@ -96,12 +96,7 @@ struct floor_fixture : keeper_fixture {
 
 TEST_CASE_FIXTURE(floor_fixture, "a new instance replaces a failed one") {
   report("ab", "passing");
-  model::floor_counts expected{3, 2, 0};
-  SUBCASE("with the feature") {}
-  SUBCASE("not while a server lacks the feature") {
-    raft.readers->gossip.set_allowed(model::feature_id::floor_decay, false);
-    expected = {6, 2, 1};
-  }
+  const model::floor_counts expected{3, 2, 0};
   for (const std::string_view deploy : {"ca", "db", "ec", "fd"}) {
     report(deploy.substr(0, 1), "passing");
     report(deploy.substr(1), "critical");

@@ -281,10 +281,7 @@ TEST_CASE("redirects on the same host and port are followed") {
   };
   CHECK(one.get("/") == probe_result{"passing", "HTTP GET " + one.web.url("/") +
                                                     ": 200 OK Output: there"});
-  // The first answer makes it one for libcurl, which asks again, but once.
-  CHECK(one.web.requests.size() == 4);
-  one.get("/");
-  CHECK(one.web.requests.size() == 7);
+  CHECK(one.web.requests.size() == 3);
 }
 
 TEST_CASE("a redirect may turn the method into GET, or keep it") {
@@ -325,7 +322,7 @@ TEST_CASE("redirects without an end or a target are critical") {
   };
   CHECK(one.get("/") ==
         probe_result{"critical", "Get \"/loop\": stopped after 10 redirects"});
-  CHECK(one.web.requests.size() == 12);
+  CHECK(one.web.requests.size() == 11);
   one.web.reply = [](auto&) { return response("302 Found", ""); };
   CHECK(one.get("/").output == "Get \"" + one.web.url("/") +
                                    "\": 302 response missing Location header");

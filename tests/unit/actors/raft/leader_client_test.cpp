@@ -499,7 +499,7 @@ TEST_CASE_FIXTURE(gateway_fixture, "readers who come while a question is "
 }
 
 TEST_CASE_FIXTURE(gateway_fixture, "a leader elsewhere is told whose trace a "
-                                   "write belongs to, if all servers know") {
+                                   "write belongs to") {
   auto write = encoded(set_operation("k", "v"));
   write.followed = std::make_shared<tracing::followed_write>();
   write.followed->from = {1, 2, 3};
@@ -515,9 +515,6 @@ TEST_CASE_FIXTURE(gateway_fixture, "a leader elsewhere is told whose trace a "
   CHECK(theirs.origins[0].from == tracing::context{1, 2, 3});
   CHECK(theirs.origins[0].age == 100ms);
   CHECK(write.followed->steps.was_held);
-  readers->gossip.set_allowed(gossip::feature_id::later_records, false);
-  CHECK(propose()->value);
-  CHECK(theirs.proposals == 1);
   lead("a");
   CHECK(propose()->value);
   CHECK(ours.proposals == 1);

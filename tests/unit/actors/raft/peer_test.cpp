@@ -86,6 +86,28 @@ TEST_CASE_FIXTURE(peer_fixture, "a peer saves its vote and its first entry "
   CHECK(leads.back());
 }
 
+TEST_CASE_FIXTURE(peer_fixture, "a leader appends only what it can decode") {
+  start_and_lead();
+  auto forward = [&](const std::string& bytes) {
+    auto reply = world.ask<model::outcome>(peer, at::propose::value,
+                                           tests::received_proposal(bytes));
+    const bool is_appended = !saves.requests.empty();
+    save_all();
+    REQUIRE(reply->value);
+    CHECK(is_appended == (reply->value->failure.code == errc::ok));
+    return reply->value->failure.code;
+  };
+  // A worker decodes the larger one, which then exceeds the limit of this core.
+  for (const std::size_t size : {1, 200'000}) {
+    const auto good = model::encode(
+        model::transaction{{set_operation("k", std::string(size, 'v'))}});
+    CHECK(forward(good) == (size == 1 ? errc::ok : errc::too_large));
+    CHECK(forward(good + "x") == errc::corrupt);
+    CHECK(forward("\x7f" + good.substr(1)) == errc::unsupported);
+  }
+  CHECK(forward("") == errc::corrupt);
+}
+
 TEST_CASE_FIXTURE(peer_fixture, "a leader measures how long writes take") {
   start_and_lead();
   auto count_of = [&](metric_kind kind, std::string_view name) {

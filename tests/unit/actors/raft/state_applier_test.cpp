@@ -259,9 +259,22 @@ TEST_CASE_FIXTURE(keeper_fixture,
 }
 
 TEST_CASE_FIXTURE(keeper_fixture,
-                  "an entry that nobody can read is skipped, yet it counts") {
+                  "an entry of an unknown kind ends the applying") {
+  REQUIRE(apply({entry_of(1, set_operation("k", "before"))})->value);
+  auto unknown = entry_of(3, set_operation("k", "v"));
+  unknown.data = std::make_shared<const std::string>("\x7f newer");
+  CHECK(!apply({entry_of(2, set_operation("j", "v")), unknown,
+                entry_of(4, set_operation("k", "after"))})
+             ->value);
+  CHECK(!apply({entry_of(5, set_operation("k", "later"))})->value);
+  CHECK(value_of("k") == "before");
+  CHECK(readers->newest().shared()->applied < 3);
+}
+
+TEST_CASE_FIXTURE(keeper_fixture,
+                  "a malformed entry is skipped, yet it counts") {
   auto bad = entry_of(2, set_operation("k", "v"));
-  bad.data = std::make_shared<const std::string>("\xff nonsense");
+  bad.data = std::make_shared<const std::string>("\x01 nonsense");
   auto done = apply({entry_of(1, set_operation("k", "v")), bad});
   REQUIRE(done->value);
   REQUIRE(done->value->outcomes.size() == 2);

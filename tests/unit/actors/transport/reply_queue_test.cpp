@@ -83,16 +83,11 @@ struct server {
 
 // Reads only on demand.
 struct slow_peer {
-  slow_peer(server& from, bool takes_parts)
+  explicit slow_peer(server& from)
       : system(from.node.system), socket(from.node.carrier->ports().front()) {
     auto hello = encode(link_hello{"dc1", "node", 1, priority::bulk});
     socket.send(hello);
     socket.receive(hello.size());
-    if (!takes_parts)
-      return;
-    output.resize(frame_header_bytes);
-    put_header(output, 0,
-               {frame_kind::ping, 0, std::uint64_t(ping_kind::takes_parts)});
   }
 
   void request(const std::string& text, int count = 1) {
@@ -150,7 +145,7 @@ TEST_CASE("a body of any size crosses the link unchanged") {
 
 TEST_CASE("a large body is compressed") {
   server source(std::string(mebibyte, 'x'));
-  slow_peer peer(source, true);
+  slow_peer peer(source);
   peer.request("read");
   CHECK((peer.next_reply().body == *source.body));
   CHECK(peer.received_bytes < mebibyte / 10);
@@ -158,26 +153,24 @@ TEST_CASE("a large body is compressed") {
 
 TEST_CASE("a small reply overtakes large ones, which share their memory") {
   constexpr int reads = 64;
-  for (bool takes_parts : {true, false}) {
-    server source(noise(mebibyte));
-    slow_peer peer(source, takes_parts);
-    peer.request("read", reads);
-    peer.request("write");
-    int received = 0;
-    while (peer.next_reply().is_read)
-      ++received;
-    CHECK(received < reads);
-    CHECK(client_memory().held_by(reader) / mebibyte == 1);
-    for (; received < reads; ++received)
-      CHECK((peer.next_reply().body == *source.body));
-    CHECK((peer.parts > 0) == takes_parts);
-  }
+  server source(noise(mebibyte));
+  slow_peer peer(source);
+  peer.request("read", reads);
+  peer.request("write");
+  int received = 0;
+  while (peer.next_reply().is_read)
+    ++received;
+  CHECK(received < reads);
+  CHECK(client_memory().held_by(reader) / mebibyte == 1);
+  for (; received < reads; ++received)
+    CHECK((peer.next_reply().body == *source.body));
+  CHECK(peer.parts > 0);
 }
 
 TEST_CASE("small replies beyond the limit of the queue all arrive") {
   constexpr int requests = 200;
   server source(noise(100'000));
-  slow_peer peer(source, true);
+  slow_peer peer(source);
   for (const auto* kind : {"copy", "read"}) {
     peer.request(kind, requests);
     for (int i = 0; i < requests; ++i)
@@ -191,7 +184,7 @@ TEST_CASE("a client above its memory limit loses only its large replies") {
   memory_limits limits;
   limits[memory_use::request].client_bytes = mebibyte;
   client_memory().set_limits(limits);
-  slow_peer peer(source, true);
+  slow_peer peer(source);
   peer.request("read", reads);
   std::map<std::string, std::size_t> failures;
   for (int i = 0; i < reads; ++i)
@@ -205,7 +198,7 @@ TEST_CASE("a client above its memory limit loses only its large replies") {
 TEST_CASE("a backlog above the memory limit closes the connection") {
   server source(noise(8 * mebibyte));
   client_memory().set_limits({.total_bytes = mebibyte});
-  slow_peer peer(source, true);
+  slow_peer peer(source);
   peer.request("copy", 4);
   const auto before = client_memory().rejections();
   peer.socket.send({peer.output.data(), peer.output.size()});

@@ -1,9 +1,7 @@
 #include "actors/writes/admit.hpp"
 
-#include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/migration/record.hpp"
-#include "tests/support/discovery_commands.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,7 +10,6 @@ namespace admit_test {
 
 using origin = command_origin;
 using origins = std::vector<origin>;
-using model::feature_id;
 
 static_assert(
     !std::is_constructible_v<proposal, std::shared_ptr<const std::string>>);
@@ -43,41 +40,14 @@ struct entrance {
     });
     return found;
   }
-  void expect_gate(feature_id feature, const model::command& command) {
-    CAPTURE(command.index());
-    CHECK(rejected(command).empty());
-    node.gossip.set_allowed(feature, false);
-    CHECK(rejected(command) == all);
-    node.gossip.set_allowed(feature, true);
-  }
 };
 
 TEST_CASE_FIXTURE(entrance, "no origin passes a closed feature gate") {
-  expect_gate(feature_id::later_records,
-              model::kv_operation{model::kv_verb::renew, "key"});
-  expect_gate(feature_id::later_records, model::keys_restore{});
-  expect_gate(feature_id::later_records, model::journal_note{});
-  expect_gate(feature_id::later_records, mesh_write(model::config_remove_if{}));
-  expect_gate(feature_id::later_records,
-              model::acl_change{model::put_policy({.name = "team/a"}, false)});
-  expect_gate(feature_id::current_api, mesh_write(model::virtual_ips_enable{}));
-  expect_gate(feature_id::current_api, model::peering_command{});
-  expect_gate(feature_id::enrollment, model::enrollment_command{});
-  expect_gate(feature_id::client_limits, model::client_limit_set{});
-  expect_gate(feature_id::local_logins, model::login_home_set{});
-  expect_gate(feature_id::discovery_rules, model::floor_expire{});
-  expect_gate(feature_id::floor_decay, model::floor_shrink{});
-  expect_gate(feature_id::backup_policy, model::backup_policy_set{});
-  expect_gate(feature_id::discovery_rules, tests::set_floor(1));
-  expect_gate(feature_id::current_api, model::migration_command{});
-}
-
-TEST_CASE_FIXTURE(entrance, "TTLs and migrations continue if a gate closes") {
-  node.gossip.set_allowed(feature_id::later_records, false);
-  node.gossip.set_allowed(feature_id::current_api, false);
-  CHECK(rejected(model::end_overdue{}).empty());
-  CHECK(rejected(model::session_renew{}).empty());
-  CHECK(rejected(model::migration_command{.expected = 7}).empty());
+  const model::history_erase erasure{"key"};
+  CHECK(rejected(erasure).empty());
+  node.gossip.set_allowed(model::feature_id::release_0_7, false);
+  CHECK(rejected(erasure) == all);
+  CHECK(rejected(model::kv_operation{model::kv_verb::renew, "key"}).empty());
 }
 
 TEST_CASE_FIXTURE(entrance, "copies skip the rules for new input") {

@@ -2,7 +2,7 @@
 // a link and its application.
 
 #include "actors/writes/admit.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/acl_markers.hpp"
 
 #include <doctest/doctest.h>
 
@@ -50,9 +50,8 @@ struct linked_write {
 constexpr std::array token_and_role{linked_write{false}, linked_write{true}};
 
 model::command log_entry(model::command command, const storage::state& state,
-                         command_origin origin = command_origin::api,
-                         model::feature_set features = {}) {
-  auto write = admit(command, {origin, state, features});
+                         command_origin origin = command_origin::api) {
+  auto write = admit(command, {origin, state, {}});
   REQUIRE(write);
   return model::decode_logged(*write->data)->what;
 }
@@ -92,18 +91,6 @@ TEST_CASE("an update that crosses a restore does not revive a broken link") {
     // A copy may arrive before its template, and so retains the ID.
     REQUIRE(apply_entry(restored, copy) == "");
     CHECK(apply_entry(restored, log_entry(write.command(true), before)) == "");
-    CHECK(write.linked_id(restored) == first_id);
-  }
-}
-
-TEST_CASE("beside older servers, a link retains the ID from its admission") {
-  const model::feature_set older{
-      model::feature_set::bit(model::feature_id::program_templates)};
-  for (auto write : token_and_role) {
-    auto entry = log_entry(write.command(), with_template(first_id),
-                           command_origin::api, older);
-    auto restored = with_template(second_id);
-    CHECK(apply_entry(restored, entry) == "");
     CHECK(write.linked_id(restored) == first_id);
   }
 }

@@ -433,7 +433,6 @@ TEST_CASE("permissions for single requests are kept with an intention") {
   REQUIRE(put.all.size() == 1);
   CHECK(put.all[0].permissions_json.text == permissions);
   CHECK(put.all[0].token_json.text == token);
-  CHECK(is_of_later_release(put));
   // A proxy decides by them; to whoever knows nothing of a request they are no
   // permission.
   normalize(put.all[0]);

@@ -4,14 +4,6 @@
 
 namespace praetor::http::xds::read_instances_test {
 
-TEST_CASE("only a proxy on an older agent is hidden from peers") {
-  auto supports_peers = [](const char* body) {
-    return read_instances(body, false, false)->at(0).supports_peers;
-  };
-  CHECK(supports_peers(R"([{"Checks":[{"CheckID":"pod"}]}])"));
-  CHECK(!supports_peers(R"([{"Checks":[{"CheckID":"serfHealth"}]}])"));
-}
-
 TEST_CASE("an endpoint's WAN address may lack its host or its port") {
   auto dialed = [](const std::string& wan) {
     auto endpoints = read_instances(

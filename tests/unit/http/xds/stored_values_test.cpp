@@ -25,13 +25,6 @@ struct stored : api {
   }
 };
 
-TEST_CASE_FIXTURE(stored, "a redirect to a peer reaches no local instance") {
-  CHECK(mentions(kind::endpoints, "name.db", "10.0.0.1"));
-  bodies["/v1/config/service-resolver/db"] =
-      R"({"Redirect":{"Service":"db","Peer":"east"}})";
-  CHECK(!mentions(kind::endpoints, "name.db", "10.0.0.1"));
-}
-
 TEST_CASE_FIXTURE(stored, "an override for a peer does not apply, and a "
                           "percentage is limited") {
   bodies[own_defaults] = R"({"UpstreamConfig":{"Overrides":[{"Name":"db",
@@ -48,9 +41,8 @@ TEST_CASE_FIXTURE(stored, "invalid routes and header changes are left out") {
     "StartNode":"r","Targets":{"t":{"Service":"db","Name":"name.db"}},
     "Nodes":{"end":{"Resolver":{"Target":"t"}},"r":{"Routes":[
       {"NextNode":"end","Definition":{"Match":{"HTTP":{"PathRegex":"bad["}}}},
-      {"NextNode":"end"}]}}}})";
-  bodies["/v1/config/service-router/db"] = R"({"Routes":[{},{"Destination":{
-    "RequestHeaders":{"Set":{"Host":"bad","a":"bad%","b":"good"}}}}]})";
+      {"NextNode":"end","Definition":{"Destination":{"RequestHeaders":{
+        "Set":{"Host":"bad","a":"bad%","b":"good"}}}}}]}}}})";
   CHECK(mentions(kind::route, "db", "good"));
   CHECK(!mentions(kind::route, "db", "bad"));
   CHECK(fault.starts_with("service-router db: Routes[0]"));
@@ -79,10 +71,10 @@ std::string repeated(int count, const std::string& item) {
 TEST_CASE_FIXTURE(stored, "a router reads no secret of the caller") {
   bodies[db_chain] = R"({"Chain":{"ServiceName":"db","Protocol":"http",
     "StartNode":"r","Targets":{"t":{"Service":"db","Name":"name.db"}},"Nodes":{
-    "end":{"Resolver":{"Target":"t"}},"r":{"Routes":[{"NextNode":"end"}]}}}})";
-  bodies["/v1/config/service-router/db"] = R"({"Routes":[{"Destination":{
-    "RequestHeaders":{"Set":{"a":"%ENVIRONMENT(secret)%","b":"%HOSTNAME%",
-    "c":"%FILTER_STATE(secret)%"}}}}]})";
+    "end":{"Resolver":{"Target":"t"}},"r":{"Routes":[{"NextNode":"end",
+    "Definition":{"Destination":{"RequestHeaders":{"Set":{
+    "a":"%ENVIRONMENT(secret)%","b":"%HOSTNAME%",
+    "c":"%FILTER_STATE(secret)%"}}}}}]}}}})";
   CHECK(mentions(kind::route, "db", "%HOSTNAME%"));
   CHECK(!mentions(kind::route, "db", "secret"));
 }

@@ -167,12 +167,6 @@ TEST_CASE_FIXTURE(synced_host, "an abandoned command that lands is undone") {
   finish(unknown);
   set_role("primary");
   finish(applied);
-  int comparisons = 0;
-  for (; !out.pauses.empty() && comparisons < 100; ++comparisons) {
-    CHECK(end_pause() < 2s);
-    CHECK(out.compares);
-  }
-  CHECK(comparisons == 60);
   read_role("replica");
   CHECK(sent_tags() == strings{"primary"});
   finish(applied);

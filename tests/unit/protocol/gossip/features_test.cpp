@@ -1,3 +1,4 @@
+#include "protocol/base/releases.hpp"
 #include "protocol/gossip/features.hpp"
 
 #include <doctest/doctest.h>
@@ -13,6 +14,13 @@ using servers = std::map<std::string, tag_map>;
 
 tag_map knows(std::int64_t since) {
   return {{"role", "consul"}, {"ft_x", std::to_string(since)}};
+}
+
+TEST_CASE("releases before 0.6.0 are not supported") {
+  for (const auto* version : {"", "0.1.0", "0.5.0", "0.5.12"})
+    CHECK(is_unsupported_release(version));
+  for (const auto* version : {"0.6.0", "0.7.0", "0.10.0", "1.0.0"})
+    CHECK(!is_unsupported_release(version));
 }
 
 TEST_CASE("a new cluster uses everything at once") {

@@ -205,31 +205,16 @@ TEST_CASE("servers with an older release are named") {
   facts.agents[2].is_older = false;
   facts.upgrade_seconds = 7300;
   CHECK(found_in(facts) ==
-        lines{"note versions: The servers can still be rolled back to the "
-              "previous release. The rollback window expires in 2 hours."});
+        lines{"note versions: The servers can still be rolled back to "
+              "0.6.0. The rollback window expires in 2 hours."});
 }
 
-TEST_CASE("members that send no tokens are a warning if ACLs are enabled") {
+TEST_CASE("a member of an unsupported release is an error") {
   auto facts = healthy_cluster();
-  facts.members.push_back({.name = "old", .sends_no_tokens = true});
-  CHECK(found_in(facts).empty());
-  for (auto& member : facts.members)
-    member.has_acls = true;
+  facts.members.push_back({.name = "old", .is_unsupported = true});
   CHECK(found_in(facts) ==
-        lines{"warning acl: Registrations and events of old are rejected: "
-              "their release sends no ACL token."});
-  facts.members[0].trusts_agents = true;
-  CHECK(found_in(facts) == lines{"warning acl: Any member can change the "
-                                 "catalog without an ACL token through a."});
-}
-
-TEST_CASE("proxies that lack their configuration are listed by the reason") {
-  auto facts = healthy_cluster();
-  facts.failing_proxies = {{"p", "a", "bad log"}, {"q", "b", "bad log"}};
-  CHECK(found_in(facts) ==
-        std::vector<std::string>{
-            "error proxies: The proxy configuration of p on a, q on b could "
-            "not be fully applied: bad log"});
+        lines{"error versions: Members run a release older than "
+              "0.6.0, which is not supported beside this one: old."});
 }
 
 } // namespace diagnosis_test

@@ -53,7 +53,7 @@ TEST_CASE("a server groups reports and lists the members without one") {
   std::vector<finding> found;
   judge_reports(facts, found);
   judge_coverage(facts, found);
-  REQUIRE(found.size() == 4);
+  REQUIRE(found.size() == 3);
   CHECK(found[0] == finding{severity::error,
                             "job",
                             "Broken on a, b",

@@ -89,7 +89,7 @@ TEST_CASE("commands lead to the same state with every compiler") {
   }
   INFO(
       "this changes with the format, and with the commands of state_world.cpp");
-  CHECK(fnv1a(states) == 16749033024633707769U);
+  CHECK(fnv1a(states) == 18441052831444478586U);
 }
 
 TEST_CASE("an empty state is empty again") {

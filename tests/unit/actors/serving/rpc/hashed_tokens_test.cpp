@@ -75,9 +75,6 @@ TEST_CASE_FIXTURE(acl_server, "a hashed token is read with its own grant") {
   SUBCASE("it has the same rules for this service") {
     witness = token_with(all_nodes + only_web + only_db);
   }
-  SUBCASE("the file has no topic") {
-    knows_topic = false;
-  }
   const auto reply = read(app, witness);
   CHECK(reply.status == 200);
   CHECK(reply.facts.grant.value().rights ==
@@ -95,9 +92,8 @@ TEST_CASE_FIXTURE(acl_server, "a hash gives nothing that its witness lacks") {
   for (const auto& rules : {all_nodes, all_services, all_nodes + only_web})
     CHECK(is_refused(read(app, token_with(rules))));
   knows_topic = false;
-  const auto refusal = read(app, "");
-  CHECK(is_refused(refusal));
-  CHECK(refusal.facts.token_topic); // so the agent causes no further search
+  CHECK(is_refused(read(app, app))); // and not reported as deleted
+  knows_topic = true;
   const auto* const key = "/v1/kv/a?stale&raw";
   CHECK(is_refused(read(app, token_with(all_nodes + all_services), key)));
   CHECK(read(app, token_with(one_key), key).body == "1");
@@ -136,22 +132,6 @@ TEST_CASE_FIXTURE(acl_server, "a secondary reports no token as deleted") {
                            &world.time};
   serving.access = &secondary;
   CHECK(is_refused(read(new_id(), "")));
-}
-
-TEST_CASE_FIXTURE(acl_server, "searches without a topic are limited") {
-  const auto witness = token_with(all_nodes + all_services);
-  for (int i = 0; i < 200; ++i)
-    token_with("");
-  knows_topic = false;
-  int searches = 0;
-  while (searches < 1000 && read(witness, witness).status == 200)
-    ++searches;
-  CHECK(searches == 249);
-  knows_topic = true;
-  CHECK(read(witness, witness).status == 200);
-  knows_topic = false;
-  world.pass(1s);
-  CHECK(read(witness, witness).status == 200);
 }
 
 } // namespace praetor::actors::hashed_tokens_test

@@ -98,21 +98,6 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
 }
 
 TEST_CASE_FIXTURE(rpc_server_fixture,
-                  "nothing ends exactly while a server cannot know") {
-  raft.readers->gossip.set_allowed(gossip::feature_id::later_records, false);
-  for (auto* target : {"/v1/kv/a?ttl=30s", "/v1/kv/a?renew"})
-    CHECK(ask("PUT", target)->value->status == 503);
-  auto session =
-      ask("PUT", "/v1/session/create", R"({"TTL":"10s","ExactTTL":true})");
-  CHECK(session->value->status == 503);
-  CHECK(session->value->body.ends_with("upgrade all servers first"));
-  CHECK(raft.commands.empty());
-  CHECK(ask("PUT", "/v1/kv/a")->value->status == 200);
-  raft.readers->gossip.set_allowed(gossip::feature_id::later_records, true);
-  CHECK(ask("PUT", "/v1/kv/a?ttl=30s")->value->body == "true");
-}
-
-TEST_CASE_FIXTURE(rpc_server_fixture,
                   "a portal forgets a query that nobody waits for") {
   raft.set_key("a", "1");
   auto waiting = ask("GET", "/v1/kv/a?index=1", {}, 7);
@@ -231,12 +216,6 @@ TEST_CASE_FIXTURE(authorizing_follower, "a proposed write is never returned") {
   world.tell(there, at::unwatch::value, ticket_of(command));
 }
 
-TEST_CASE_FIXTURE(authorizing_follower,
-                  "a request of a 0.4.0 agent keeps waiting for the disk") {
-  CHECK(ask("PUT", "/v1/kv/a?token=" + secret, "1", 7)->pending());
-  CHECK(mode == read_mode::lease);
-}
-
 struct lagging_follower : authorizing_follower {
   const proposal command = tests::encoded(tests::register_node("web1"));
   std::vector<std::string> tokens; // that the leader has received
@@ -317,12 +296,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(lagging_follower,
                   "an agent is sent elsewhere if the relay is impossible") {
-  SUBCASE("the leader is gone") {
-    world.kill(leader);
-  }
-  SUBCASE("the leader may be too old") {
-    raft.readers->gossip.set_allowed(model::feature_id::current_api, false);
-  }
+  world.kill(leader);
   CHECK(read_node().failure.code == errc::no_leader);
   CHECK(tokens.empty());
 }
@@ -342,12 +316,12 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   command.service.emplace();
   command.service->id = command.service->name = "web";
   raft.put(command);
-  auto found =
-      world.ask<node_slice>(there, at::sync::value, std::string("web1"));
+  auto found = world.ask<node_slice>(there, at::sync::value,
+                                     std::string("web1"), std::string());
   REQUIRE(found->value);
   CHECK(found->value->commands.size() == 2);
-  auto none =
-      world.ask<node_slice>(there, at::sync::value, std::string("web2"));
+  auto none = world.ask<node_slice>(there, at::sync::value, std::string("web2"),
+                                    std::string());
   CHECK(none->value->commands.empty());
 }
 
@@ -580,17 +554,6 @@ TEST_CASE_FIXTURE(client_fixture, "a client leaves a server that is behind") {
     world.pass(refused_read_pause);
   REQUIRE(read->value);
   CHECK_FALSE(read->value->bytes.empty());
-}
-
-TEST_CASE_FIXTURE(rpc_server_fixture,
-                  "an agent of an earlier release gets no state index") {
-  CHECK(ask("GET", "/v1/kv/a")->value->headers.empty());
-  remote_question question;
-  question.packet = dns::make_query("web.service.consul", 1);
-  auto reply = world.ask<remote_packet>(there, at::resolve::value, question);
-  REQUIRE(reply->value);
-  unseal(*reply->value);
-  CHECK_FALSE(reply->value->facts.state_index);
 }
 
 TEST_CASE_FIXTURE(client_fixture, "a client sees of the catalogue its own "

@@ -110,7 +110,6 @@ struct starting_fixture {
           [&server](auto* self) { return server.handlers(self); });
       auto& record = known.servers.emplace_back();
       record.id = record.address = name;
-      record.takes_agent_tokens = true;
       record.name = name;
       server.tag = tag_of_server(name, "");
     }

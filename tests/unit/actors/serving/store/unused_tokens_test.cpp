@@ -268,7 +268,7 @@ TEST_CASE_FIXTURE(restarted_host, "a newer stranded copy ends an older one") {
   CHECK(find(web) == "none");
 }
 
-TEST_CASE_FIXTURE(restarted_host, "a server of 0.5.0 strands the copy") {
+TEST_CASE_FIXTURE(restarted_host, "a server without notices strands the copy") {
   read_and_restart();
   run(5s);
   token = "other";
@@ -283,11 +283,11 @@ TEST_CASE_FIXTURE(restarted_host, "a server of 0.5.0 strands the copy") {
     grant = {7};
     wanted = "none";
   }
-  SUBCASE("and between its upgrade and the refresh") {
+  SUBCASE("and between its first notices and the refresh") {
     now += notices::follower::unsupported_pause;
     run(100ms);
   }
-  SUBCASE("only until it is upgraded") {
+  SUBCASE("only until it sends notices") {
     grant = {7}; // of the refreshed token
     run(1min);
     REQUIRE(received.size() == 2);

@@ -97,13 +97,4 @@ TEST_CASE("any byte of a change may be wrong") {
   }
 }
 
-TEST_CASE("an intention with a source peer is kept from older servers") {
-  intention rule;
-  rule.source = parse_end("peer:west/web");
-  mesh_change put = intention_put{rule};
-  mesh_change set = intentions_set{.all = {rule}};
-  CHECK_FALSE(adapt_to_older_servers(put));
-  CHECK_FALSE(adapt_to_older_servers(set));
-}
-
 } // namespace mesh_change_test

@@ -1,6 +1,6 @@
 #include "storage/state/acl/template_links.hpp"
 
-#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/acl_markers.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_tenants.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
@@ -55,13 +55,6 @@ TEST_CASE("the rendered templates of a token are bounded") {
   CHECK(rules_of(table, token, "dc1").own == deny_everything());
 }
 
-TEST_CASE("a template is written only behind its gate") {
-  command write = acl_change{put_policy(app_template("first"), false)};
-  CHECK(traits_of(write).gate(write, {}));
-  CHECK_FALSE(traits_of(write).gate(
-      write, {feature_set::bit(feature_id::policy_templates)}));
-}
-
 templated_policy application(const char* name) {
   return {"builtin/application", template_variables{name}};
 }
@@ -82,14 +75,9 @@ TEST_CASE("an application has its own keys, and no others") {
     CHECK_FALSE(rights.allows(resource::key, key, access::read));
 }
 
-TEST_CASE("a template for programs is gated, and exported as a policy") {
+TEST_CASE("a template for programs is exported as a policy") {
   acl_token token{.accessor = "a", .secret = "s"};
   token.grants.templates = {application("web")};
-  acl_change change{acl_token_put{token}};
-  const feature_set older{feature_set::bit(feature_id::program_templates)};
-  CHECK(check_program_templates(change, {}, {}));
-  CHECK_FALSE(check_program_templates(change, older, {}));
-  CHECK_FALSE(check_program_templates(change, {}, older));
   storage::acl_table table;
   REQUIRE(table.restore(token));
   auto exported = without_custom_templates(table);

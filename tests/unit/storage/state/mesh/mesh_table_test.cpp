@@ -428,7 +428,6 @@ TEST_CASE("intentions that came before their protocols do not block entries") {
     auto one = allow(id, "web", to);
     one.what.action.clear();
     one.what.permissions_json.text = R"([{"Action":"allow"}])";
-    CHECK(is_of_later_release(one));
     CHECK(change(on, one).accepted);
   }
   for (auto* name : {"a", "b"})

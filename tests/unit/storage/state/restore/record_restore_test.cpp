@@ -40,12 +40,4 @@ TEST_CASE("a conditional ACL change yields to a concurrent write") {
   CHECK_FALSE(now.acl.role(id));
 }
 
-TEST_CASE("a server of 0.5.0 gets no conditional ACL change") {
-  model::command change = model::acl_change{model::acl_role_put{}, 7};
-  const model::feature_set older{
-      model::feature_set::bit(model::feature_id::program_templates)};
-  REQUIRE(traits_of(change).gate(change, older));
-  CHECK(encode(change)[0] == 20);
-}
-
 } // namespace praetor::storage::record_restore_test

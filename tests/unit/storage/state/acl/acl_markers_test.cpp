@@ -1,11 +1,11 @@
 // Servers of all releases must derive the same ACL records from the same log.
 
-#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/acl/acl_markers.hpp"
 #include "storage/state/acl/acl_checks.hpp"
 
 #include <doctest/doctest.h>
 
-namespace acl_gate_test {
+namespace acl_markers_test {
 
 using namespace praetor;
 using namespace praetor::model;
@@ -26,7 +26,7 @@ TEST_CASE("an oidc method in the log of an earlier release stays rejected") {
   CHECK(applies(table, {acl_auth_method_put{method, ""}}));
 }
 
-TEST_CASE("ACL writes that older releases reject apply only behind the gate") {
+TEST_CASE("templates and long lifetimes apply only with their marker") {
   acl_auth_method_put method{
       {.name = "m", .type = "jwt", .max_token_ttl = 2 * token_ttl_max}, ""};
   acl_binding_rule_put rule{{.id = record_id,
@@ -38,24 +38,10 @@ TEST_CASE("ACL writes that older releases reject apply only behind the gate") {
   storage::acl_table table;
   for (auto change :
        {acl_change{method}, acl_change{rule}, acl_change{token}}) {
-    CHECK(!pass_acl_gate(change, false));
     CHECK(!applies(table, change));
-    CHECK(pass_acl_gate(change, true));
+    mark_current_rules(change);
     CHECK(applies(table, change));
   }
-}
-
-TEST_CASE("a closed gate admits only templates that became identities") {
-  acl_change change{acl_role_put{}};
-  auto& grants = *grants_of(change);
-  grants.templates = {{"builtin/service", template_variables{"web"}, {"dc2"}},
-                      {"builtin/node", template_variables{"db"}}};
-  templates_to_identities(grants, "dc1");
-  CHECK(grants == acl_grants{{}, {{"web", {"dc2"}}}, {{"db", "dc1"}}});
-  CHECK(pass_acl_gate(change, false));
-  grants.templates = {{"builtin/dns"}};
-  templates_to_identities(grants, "dc1");
-  CHECK(!pass_acl_gate(change, false));
 }
 
 TEST_CASE("a logged policy with mistakes is applied and can be written again") {
@@ -70,4 +56,4 @@ TEST_CASE("a logged policy with mistakes is applied and can be written again") {
   }
 }
 
-} // namespace acl_gate_test
+} // namespace acl_markers_test
