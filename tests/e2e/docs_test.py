@@ -34,8 +34,7 @@ DOCS = SOURCES / "docs"
 GENERATED = [DOCS / "reference" / name
              for name in ("cli.md", "http.md", "settings.md")]
 PAGES_WITH_HISTORY = [DOCS / "upgrade.md", DOCS / "contributing.md",
-                      DOCS / "changelog.md",
-                      DOCS / "reference" / "release-differences.md"]
+                      DOCS / "changelog.md"]
 SHELL_LANGUAGES = ("sh", "bash", "shell", "shell-session")
 READ = re.compile(
     r"(\w+=\S* +)*(\w+=\"?\$\()?("
