@@ -3,6 +3,7 @@
 #include "actors/raft/peer.hpp"
 #include "actors/raft/state_applier.hpp"
 #include "storage/disk/simulated_disk.hpp"
+#include "tests/support/proposals.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>
