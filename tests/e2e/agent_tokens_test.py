@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Servers authorize what client agents do on their own behalf."""
+"""Servers authorize what client agents do on their own behalf, and an upgraded
+cluster starts to once all members can."""
+
+import json
 
 from advisories import ROOT, Client, acl_settings, grant, start_with_acls
 from node import (
@@ -8,6 +11,7 @@ from node import (
     contains,
     equal,
     main,
+    run,
     test,
     until,
 )
@@ -33,8 +37,25 @@ def events(root):
     return [event["Name"] for event in root.get("/v1/event/list")]
 
 
+def mode_of(root):
+    return root.get("/v1/agent/self")["Member"]["Tags"].get("agent_tokens")
+
+
+def until_mode(root, mode):
+    until(f"agent tokens are {mode}", lambda: mode_of(root) == mode)
+
+
 def until_ledger_is_rejected(agent):
     agent.until_log("Sync blocked by ACLs: service: service=ledger")
+
+
+def acl_warnings(binary, root):
+    report = run(binary, "doctor", "-format=json", f"-token={ROOT}",
+                 f"-http-addr={root.node.address}:8500")
+    return " ".join(finding["What"] + " " + finding["Advice"]
+                    for finding in json.loads(report.out)
+                    if (finding["Check"], finding["Level"])
+                    == ("acl", "warning"))
 
 
 @test("an agent without an acl block gets only what its tokens permit")
@@ -130,10 +151,13 @@ def _(binary, home):
       extended=True)
 def _(binary, home, released):
     root = start_with_acls(binary, *ALONE, data_dir=home / "server")
+    until_mode(root, "required")
     guest = join(released, home, root, "guest", LEDGER)
     until_ledger_is_rejected(guest)
     Client(guest).check_denied("PUT", "/v1/event/fire/deploy")
     equal((instances(root, "ledger"), events(root)), ([], []), "the effects")
+    root.node.restart()
+    equal(mode_of(root), "required", "the mode after a restart")
 
 
 @test("an upgraded cluster requires tokens at every step",
@@ -161,11 +185,20 @@ def _(binary, home, released):
     root.put(f"/v1/agent/join/{first.address}")
     until("three members", lambda: len(root.get("/v1/agent/members")) == 3)
     register(last, "old-agent-new-server")
+    equal(mode_of(root), "required", "the mode beside a released agent")
+
+    added = root.at(join(binary, home, root, "added", settings, "-server"))
+    until_mode(added, "required")
     upgrade(last)
+    for server in root, added:
+        until_mode(server, "required")
+    until("no warning", lambda: not acl_warnings(binary, root))
 
     root.put("/v1/snapshot", snapshot)
     guest = join(released, home, root, "guest", LEDGER)
     until_ledger_is_rejected(guest)
+    root.node.restart()
+    equal(mode_of(root), "required", "the mode after a restart")
     check(not instances(root, "ledger"), "the guest has registered nothing")
 
 

@@ -18,6 +18,7 @@ SYNTAX = {
         ("a: 1\nb", "can not read a block mapping"),
         ('a: "b', "within a double quoted scalar"),
         ("a: [b\nc: 1", "Line 2: missed comma"), ("a: *b", "alias"),
+        ("a: b: c", "Line 1: bad indentation"),
         ('a: "\\q"', "Line 1: unknown escape")],
     "HCL": [
         ('a "b" {\n  c = ["${d("e")}", 1] # }\n  f = <<EOF\n{ "\nEOF\n}\n'
