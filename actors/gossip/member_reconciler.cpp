@@ -331,6 +331,7 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
     state.server_members[one.name] = one;
   else
     state.server_members.erase(one.name);
+  note_home(state, one);
   if (heard->what != gossip::change::updated)
     state.claims.erase(tag(one, "id"));
   note_pruned_server(state, *heard);

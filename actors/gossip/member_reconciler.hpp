@@ -108,8 +108,9 @@ struct member_reconciler_state : member_reconciler_parts {
   std::map<std::string, gossip::member> claimants;
   /// Members that the leader leaves out of the catalog; see `is_unenrolled`.
   std::set<std::string> unenrolled;
-  /// The voters that have run with this log since this server started.
-  std::set<node_id> seen_with_own_log;
+  /// An address at which each server has run since this one started: the one
+  /// that the log records, or else the first.
+  std::map<node_id, std::string> homes;
   /// When ordinary suspicion would end, by the name of a failed member.
   std::map<std::string, instant> unconfirmed_failures;
   std::optional<node_id> being_added; // to Raft, by this leader
@@ -201,6 +202,8 @@ void watch_for_recovery(member_reconciler_parts& parts, const server& core,
 /// Adds `generation_tag` to the changes of this server's tags.
 void add_generation_tag(const member_reconciler_state& state,
                         gossip::tag_map& changes);
+/// For each change of a member; see `homes`.
+void note_home(member_reconciler_state& state, const gossip::member& member);
 /// Asks the servers that may have another log, and calls `heard` for each
 /// answer. Reports them, and stops this server if one has superseded it.
 void review_generations(member_reconciler_ptr self,

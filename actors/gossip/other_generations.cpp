@@ -181,34 +181,34 @@ bool may_decide(const member_reconciler_state& state, const node_id& voter) {
 }
 
 // Gossip may lead to a recovered copy of the voter's data directory. The voter
-// then still responds at its recorded address, or did so while this server ran.
+// has then run at another address while this server ran, or still responds at
+// its recorded one.
 void stop_unless_copy(member_reconciler_ptr self, const server_record& voter) {
   const auto address = recorded_address(self->state, voter.id);
+  const auto home = self->state.homes.find(voter.id);
+  if (address != voter.address && self->state.superseded_by.empty() &&
+      home != self->state.homes.end() && home->second != voter.address)
+    return;
   if (address.empty() || address == voter.address)
     return set_superseded(self->state, voter.id);
-  if (self->state.seen_with_own_log.contains(voter.id))
-    return;
   ask_relation(
       self, address, voter.id, [=](std::optional<log_relation> original) {
         auto& state = self->state;
         if (original == log_relation::same)
-          state.seen_with_own_log.insert(voter.id);
+          state.homes[voter.id] = address;
         if (may_decide(state, voter.id))
           set_superseded(state,
                          original == log_relation::same ? node_id() : voter.id);
       });
 }
 
-void note_voters_with_own_log(member_reconciler_state& state) {
-  std::erase_if(state.seen_with_own_log,
-                [&](const node_id& id) { return !is_voter(state, id); });
-  for (const auto& [name, member] : state.server_members)
-    if (const auto server = record_of(member);
-        member.status == gossip::member_status::alive &&
-        state.superseded_by.empty() &&
-        server.generation_key == own_key(state) &&
-        server.address == recorded_address(state, server.id))
-      state.seen_with_own_log.insert(server.id);
+void forget_homes_of_former_servers(member_reconciler_state& state) {
+  std::erase_if(state.homes, [&](const auto& home) {
+    return !is_voter(state, home.first) &&
+           std::ranges::none_of(state.server_members, [&](const auto& server) {
+             return tag(server.second, "id") == home.first;
+           });
+  });
 }
 
 // A voter that gossip does not report may have been recovered, and have dropped
@@ -323,12 +323,22 @@ void add_generation_tag(const member_reconciler_state& state,
     changes[generation_tag].clear();
 }
 
+void note_home(member_reconciler_state& state, const gossip::member& member) {
+  if (!state.raft || member.status != gossip::member_status::alive ||
+      !is_server_of(member, state.datacenter))
+    return;
+  const auto server = record_of(member);
+  if (!state.homes.contains(server.id) ||
+      server.address == recorded_address(state, server.id))
+    state.homes[server.id] = server.address;
+}
+
 void review_generations(member_reconciler_ptr self,
                         const std::function<void()>& heard) {
   auto& state = self->state;
   if (!state.carrier || !state.raft || !state.readers->raft.generation())
     return;
-  note_voters_with_own_log(state);
+  forget_homes_of_former_servers(state);
   auto former_claims = std::exchange(state.claims, {});
   for (const auto& server : servers_to_ask(state)) {
     auto& claim = state.claims[server.id] = former_claims[server.id];

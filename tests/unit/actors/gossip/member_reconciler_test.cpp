@@ -452,13 +452,15 @@ struct recovery_fixture : keeper_fixture {
   const model::cluster_identity child = model::recovered({}, 11);
 
   recovery_fixture() {
-    lead(true);
-    for (const auto* name : {"me", "s1"}) {
-      know(name, true, 1min);
-      news(change::joined, make_member(name, true));
-    }
-    lead(false);
-    // This server has not met the voter since it has known its configuration.
+    // This server has not met the voter since it has started.
+    auto voter = tests::register_node("s1");
+    voter.node.id = "id-s1";
+    voter.node.address = "10.0.0.2";
+    voter.service.emplace();
+    voter.service->id = voter.service->name = "consul";
+    voter.service->port = 8300;
+    raft.put(voter);
+    news(change::joined, make_member("me", true));
     news(change::failed, make_member("s1", true, member_status::failed));
     publish_voter("id-s1");
   }
@@ -512,6 +514,13 @@ TEST_CASE_FIXTURE(recovery_fixture, "nothing else stops a server") {
   }
   SUBCASE("a recovered copy of a voter that has failed meanwhile") {
     news(change::joined, make_member("s1", true));
+    carrier.reports["10.0.0.2:8300"] = {"id-other"};
+    show("s1", "10.0.0.9", child);
+  }
+  SUBCASE("or that has failed before its tag or its address was recorded") {
+    auto moved = make_member("s1", true);
+    moved.at.host = "10.0.0.5";
+    news(change::joined, moved);
     carrier.reports["10.0.0.2:8300"] = {"id-other"};
     show("s1", "10.0.0.9", child);
   }
