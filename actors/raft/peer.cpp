@@ -373,7 +373,7 @@ void deliver(raft_peer_ptr self, raft::message&& message) {
         if constexpr (is_snapshot)
           if (one.bytes.empty())
             return send_piece(self, one);
-        raft::append_generation(one.to, self->state.core->generation());
+        raft::append_generation(one.to, self->state.core->named_generation());
         self->send(is_snapshot ? found->second.bulk : found->second.control,
                    std::move(one));
       },

@@ -15,11 +15,12 @@ bool may_store_identity(const raft_peer_state& state) {
 // No server that cannot read the command takes part in a later generation than
 // zero, so only that one waits for the feature gate.
 bool note_generation(raft_peer_state& state) {
-  const auto& core = *state.core;
+  auto& core = *state.core;
   if (!core.is_leader() || state.generation_noted == core.current_term() ||
       !state.time_of_day ||
       (core.generation() == 0 && !may_store_identity(state)))
     return false;
+  core.end_rollback();
   const auto identity = state.readers->state.newest().shared()->identity;
   const bool is_missing =
       !identity || identity->id.generation != core.generation();

@@ -227,7 +227,8 @@ status read_files(const std::string& directory, recovery_means& means,
 std::uint64_t parent_for(const raft::configuration& members,
                          const std::string& nonce, const recovered_server& made,
                          const from_disk& found) {
-  const auto& [current, vote, generation, parent] = found.state;
+  const auto generation = found.state.generation;
+  const auto& parent = found.state.parent;
   if (!parent || !made.superseded_by.empty())
     return generation;
   const bool had_leader =

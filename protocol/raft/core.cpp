@@ -98,18 +98,38 @@ void core::tick(instant now) {
 }
 
 // The term carries over, so the server still votes at most once in each.
-bool core::admits(const node_id& recipient, std::uint64_t generation) {
+bool core::admits(const node_id& recipient,
+                  std::optional<std::uint64_t> generation) {
   if (is_halted_ || recipient != settings_.self)
     return false;
   if (log_.last_index().value == 0 && !incoming_ && !may_stand())
-    enter_generation(generation);
-  return generation == state_.generation;
+    enter_generation(generation.value_or(0));
+  if (generation.value_or(0) != state_.generation)
+    return false;
+  if (generation)
+    end_rollback();
+  return true;
+}
+
+void core::end_rollback() {
+  if (named_generation())
+    return;
+  state_.is_past_rollback = true;
+  state_changed_ = true;
+}
+
+std::optional<std::uint64_t> core::named_generation() const {
+  if (state_.generation == 0 && !state_.is_past_rollback)
+    return std::nullopt;
+  return state_.generation;
 }
 
 void core::enter_generation(std::uint64_t next) {
   PRAETOR_ASSERT(log_.last_index().value == 0);
-  if (std::exchange(state_.generation, next) != next)
-    state_changed_ = true;
+  if (std::exchange(state_.generation, next) == next)
+    return;
+  state_.is_past_rollback = false;
+  state_changed_ = true;
 }
 
 void core::set_halted(bool is_halted) {

@@ -53,7 +53,16 @@ public:
 
   /// Whether a message for `recipient` from a server of that generation may be
   /// passed to `step`. A server with an empty log adopts the generation.
-  bool admits(const node_id& recipient, std::uint64_t generation);
+  bool admits(const node_id& recipient,
+              std::optional<std::uint64_t> generation);
+
+  /// Must precede the first entry that 0.6.0 cannot read, because that release
+  /// would skip it. From then on, generation zero is named like any other, in
+  /// messages and on disk, and 0.6.0 accepts neither. Each server that admits
+  /// such a message does the same.
+  void end_rollback();
+  /// What to append to the recipients of this server's messages.
+  std::optional<std::uint64_t> named_generation() const;
 
   /// A halted server neither leads, nor follows, nor votes.
   void set_halted(bool is_halted);

@@ -50,6 +50,8 @@ struct hard_state {
   std::uint64_t generation = 0;
   /// Set on the servers that a recovery has named.
   std::optional<std::uint64_t> parent = {};
+  /// See `core::end_rollback`. It is false in every later generation.
+  bool is_past_rollback = false;
   friend bool operator==(const hard_state&, const hard_state&) = default;
 };
 
@@ -73,7 +75,7 @@ typename Inspector::result_type inspect(Inspector& f, entry& x) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, hard_state& x) {
   // The generation concerns only the server's own disk.
-  auto& [current, voted_for, generation, parent] = x;
+  auto& [current, voted_for, generation, parent, is_past_rollback] = x;
   return f(current, voted_for);
 }
 

@@ -32,22 +32,23 @@ std::uint64_t child_generation(std::uint64_t parent,
   return byte_reader(digest).u64() | 1U;
 }
 
-void append_generation(node_id& recipient, std::uint64_t generation) {
-  if (generation == 0)
-    return;
-  recipient.append(1, generation_separator).append(number_to_hex(generation));
+void append_generation(node_id& recipient,
+                       std::optional<std::uint64_t> generation) {
+  if (generation)
+    recipient.append(1, generation_separator)
+        .append(number_to_hex(*generation));
 }
 
-std::uint64_t take_generation(node_id& recipient) {
+std::optional<std::uint64_t> take_generation(node_id& recipient) {
   if (recipient.size() <= generation_digits)
-    return 0;
+    return std::nullopt;
   const auto start = recipient.size() - generation_digits - 1;
   const auto* end = recipient.data() + recipient.size();
   std::uint64_t generation = 0;
   if (recipient[start] != generation_separator ||
       std::from_chars(end - generation_digits, end, generation, generation_base)
               .ptr != end)
-    return 0;
+    return std::nullopt;
   recipient.resize(start);
   return generation;
 }

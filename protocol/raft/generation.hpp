@@ -20,10 +20,11 @@ std::uint64_t child_generation(std::uint64_t parent,
                                std::string_view nonce = {});
 
 /// Appends the sender's generation to the recipient of a message, as in
-/// "ID@0123456789abcdef". Generation zero appends nothing.
-void append_generation(node_id& recipient, std::uint64_t generation);
+/// "ID@0123456789abcdef". A server of 0.6.0 ignores such a message.
+void append_generation(node_id& recipient,
+                       std::optional<std::uint64_t> generation);
 /// Removes and returns it.
-std::uint64_t take_generation(node_id& recipient);
+std::optional<std::uint64_t> take_generation(node_id& recipient);
 
 /// What a server says about its log when another one asks.
 struct generation_report {

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint32_t magic = 0x53485250; // "PRHS"
 constexpr std::uint32_t hard_state_version = 3;
-// Generation zero keeps this version, so that an upgrade can be rolled back.
+// Generation zero keeps this version while an upgrade can be rolled back.
 constexpr std::uint32_t generation_zero_version = 2;
 constexpr std::size_t hard_state_checksum_size = 4;
 // The size never changes, so a save overwrites the file and needs no free
@@ -30,8 +30,9 @@ std::string encode(const numbered_state& one) {
   std::string bytes;
   byte_writer out(bytes);
   out.u32(magic);
-  out.u32(one.state.generation == 0 ? generation_zero_version
-                                    : hard_state_version);
+  out.u32(one.state.generation == 0 && !one.state.is_past_rollback
+              ? generation_zero_version
+              : hard_state_version);
   out.u64(one.sequence);
   out.u64(one.state.current.value);
   out.bytes(one.state.voted_for);
@@ -75,6 +76,8 @@ decode_hard_state(std::string_view bytes) {
   one.state.generation = in.u64();        // these too, in version 2
   if (in.boolean())
     one.state.parent = in.u64();
+  one.state.is_past_rollback =
+      one.state.generation == 0 && found_version > generation_zero_version;
   if (in.failed() || one.sequence == 0 || bytes.size() != file_size ||
       one.state.voted_for.size() > vote_bytes_max)
     return nothing;

@@ -5,7 +5,6 @@ import concurrent.futures
 import json
 import shutil
 import signal
-import time
 
 from cluster import Cluster, is_value
 from enrolled import FAST, Host
@@ -187,6 +186,37 @@ def gate(binary, home, released):
     check("different cluster" not in client.log(), client.log())
 
 
+@test("the release takes no part once the gate has opened", extended=True)
+def no_way_back(binary, home, released):
+    servers = Cluster(released, home, config=FAST)
+    for server in servers.nodes:
+        server.binary = binary
+        server.restart()
+    away, other, _ = servers.nodes
+    away.stop()
+    shutil.copytree(away.data_dir, home / "saved")
+    until("the setting", lambda: other.cli(
+        "operator", "autopilot", "set-config",
+        "-disable-upgrade-migration=true").code == 0)
+    away.start()
+    until("an ID", lambda: identity(away)[0] != "0" * 16)
+    away.stop()
+    refusal = run(released, "agent", "-server", f"-bind={away.address}",
+                  f"-client={away.address}", f"-data-dir={away.data_dir}")
+    contains(refusal.out + refusal.err, "unsupported format version 3")
+
+    shutil.rmtree(away.data_dir)
+    shutil.copytree(home / "saved", away.data_dir)
+    away.binary = released
+    away.launch().until_log("agent running!")
+    until("a write", lambda: other.http("PUT", "/v1/kv/a", "1").status == 200)
+    until_doctor_says(other, away.address)
+    check(has_no_leader(away), "it follows a log that it cannot read")
+    away.binary = binary
+    away.restart()
+    until("its own copy", lambda: is_value(away, "a", b"1", "&stale"))
+
+
 @test("one peers.json gives the survivors one generation, also if repeated")
 def peers_file(binary, home):
     servers = Cluster(binary, home, size=5, config=FAST)
@@ -236,14 +266,6 @@ def recovered_copy(binary, home):
 def copy_of_failed(binary, home):
     servers = Cluster(binary, home, config=FAST)
     original, *others = servers.nodes
-    until("its tag", lambda: all("gen" in member["Tags"] for server in others
-                                 for member in server.get("/v1/agent/members")))
-    for server in others:
-        until("its address", lambda s=server: len(
-            s.get("/v1/catalog/service/consul?stale")) == 3)
-    # A server compares the two at its next periodic review of the members.
-    reviewed_at = time.monotonic() + 2
-    until("a review", lambda: time.monotonic() > reviewed_at)
     original.kill()
     shutil.copytree(original.data_dir, home / "copy")
     copy = Node(binary, "-server", "-node=s0", config=FAST,

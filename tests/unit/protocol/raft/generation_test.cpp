@@ -36,9 +36,9 @@ TEST_CASE("a generation depends on its parent and its founders alone") {
   CHECK(child != child_generation(0, {{"a"}, {}}));
 }
 
-TEST_CASE("a recipient carries the generation, unless that is zero") {
+TEST_CASE("a recipient carries the generation, if that is named") {
   node_id recipient = "a";
-  append_generation(recipient, 0);
+  append_generation(recipient, std::nullopt);
   CHECK(recipient == "a");
   append_generation(recipient, 0xab);
   CHECK(recipient == "a@00000000000000ab");
@@ -46,7 +46,7 @@ TEST_CASE("a recipient carries the generation, unless that is zero") {
   CHECK(recipient == "a");
   for (node_id other : {"a", "a@0000000000000xyz", "a-00000000000000ab"}) {
     const auto before = other;
-    CHECK(take_generation(other) == 0);
+    CHECK_FALSE(take_generation(other));
     CHECK(other == before);
   }
 }
@@ -102,6 +102,18 @@ TEST_CASE("a server adopts a generation only while its log is empty") {
   CHECK(server.admits("a", 10));
   CHECK_FALSE(server.admits("a", 11));
   CHECK_FALSE(server.admits("a", 0));
+}
+
+TEST_CASE("the end of the rollback is saved with the first entry after it") {
+  auto server = blank_server();
+  REQUIRE(server.admits("a", std::nullopt));
+  CHECK_FALSE(server.named_generation());
+  REQUIRE(server.admits("a", 0));
+  const entry first{{1}, {1}, entry_kind::noop, nullptr};
+  server.step(append_entries{"b", "a", {2}, {}, {first}}, instant(1h));
+  CHECK(server.take_output().save_state.value().is_past_rollback);
+  CHECK(server.admits("a", std::nullopt));
+  CHECK(server.named_generation() == 0U);
 }
 
 TEST_CASE("a halted leader gives up its lease, and is not elected again") {

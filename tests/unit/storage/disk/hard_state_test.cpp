@@ -48,6 +48,16 @@ TEST_CASE("what was saved last is there after a crash") {
   CHECK(open(disk).state == raft::hard_state{{5}, ""});
 }
 
+TEST_CASE("generation zero has the version of 0.6.0 until the rollback ends") {
+  simulated_disk disk;
+  for (const bool has_ended : {false, true}) {
+    const raft::hard_state state{.current = {5}, .is_past_rollback = has_ended};
+    REQUIRE(open(disk).files.save(state));
+    CHECK(disk.contents(zero).at(4) == (has_ended ? 3 : 2));
+    CHECK(open(disk).state == state);
+  }
+}
+
 TEST_CASE("the term up to which members are void stays through later saves") {
   simulated_disk disk;
   fill(disk);
