@@ -1,8 +1,8 @@
 #include "http/grpc_connection.hpp"
 
+#include "http/uri.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/strings.hpp"
-#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -26,14 +26,8 @@ nghttp2_nv wire_header(std::string_view name, std::string_view value) {
 
 // gRPC's own form of text in headers: as in URLs, where it has to be.
 std::string escaped(std::string_view text) {
-  std::string out;
-  for (unsigned char c : text) {
-    if (c >= ' ' && c <= '~' && c != '%')
-      out += static_cast<char>(c);
-    else
-      out += '%' + upper_case(to_hex(c));
-  }
-  return out;
+  return percent_encode(
+      text, [](char c) { return c >= ' ' && c <= '~' && c != '%'; });
 }
 
 } // namespace

@@ -46,10 +46,6 @@ bool decode(std::string_view text, bool plus_is_space, std::string& out) {
   return true;
 }
 
-void append_escaped(std::string& out, char c) {
-  out += '%' + upper_case(to_hex(c));
-}
-
 /// The length of "scheme://" at the start of the target, or 0.
 std::size_t scheme_length(std::string_view target) {
   auto end = target.find("://");
@@ -128,30 +124,29 @@ std::optional<std::string> percent_decode(std::string_view text) {
   return out;
 }
 
-std::string encode_path(std::string_view path) {
+std::string percent_encode(std::string_view text, bool (*is_kept)(char)) {
   std::string out;
-  out.reserve(path.size());
-  for (auto c : path) {
-    if (is_unreserved(c) ||
-        std::string_view("$&+,/:;=@").find(c) != std::string_view::npos)
+  out.reserve(text.size());
+  for (auto c : text) {
+    if (is_kept(c))
       out.push_back(c);
     else
-      append_escaped(out, c);
+      out += '%' + upper_case(to_hex(c));
   }
   return out;
 }
 
+std::string encode_path(std::string_view path) {
+  return percent_encode(path, [](char c) {
+    return is_unreserved(c) ||
+           std::string_view("$&+,/:;=@").find(c) != std::string_view::npos;
+  });
+}
+
 std::string encode_query(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  for (auto c : text) {
-    if (is_unreserved(c))
-      out.push_back(c);
-    else if (c == ' ')
-      out.push_back('+');
-    else
-      append_escaped(out, c);
-  }
+  auto out =
+      percent_encode(text, [](char c) { return is_unreserved(c) || c == ' '; });
+  std::ranges::replace(out, ' ', '+');
   return out;
 }
 

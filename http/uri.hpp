@@ -36,7 +36,10 @@ std::optional<target_parts> split_target(std::string_view target);
 /// Decodes %XX; nothing if an escape is broken. '+' stays a plus.
 std::optional<std::string> percent_decode(std::string_view text);
 
-/// Encodes a decoded path for a Location header; '/' stays.
+/// Writes each other byte as '%' and two digits.
+std::string percent_encode(std::string_view text, bool (*is_kept)(char));
+
+/// Encodes a decoded path as Go's net/url does; '/' stays.
 std::string encode_path(std::string_view path);
 
 /// Encodes one key or value of a query; a space becomes '+'.

@@ -6,6 +6,7 @@
 #include "http/client/client.hpp"
 #include "http/record_path.hpp"
 #include "http/records/agent/debug_settings.hpp"
+#include "http/uri.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -42,8 +43,7 @@ std::string target_of(const watch_runner_state& state) {
   auto target = http::encode_record_path(question.path);
   char mark = '?';
   for (auto& [name, value] : query) {
-    target += mark + http::client::escape_query(name) + "=" +
-              http::client::escape_query(value);
+    target += mark + http::encode_query(name) + "=" + http::encode_query(value);
     mark = '&';
   }
   return state.query->blocks() ? state.query->target(target) : target;

@@ -5,6 +5,7 @@
 #include "http/records/mesh/decode_mesh.hpp"
 #include "http/records/mesh/encode_mesh.hpp"
 #include "http/records/migration/consul_files.hpp"
+#include "http/uri.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/migration/migration.hpp"
@@ -14,7 +15,6 @@ namespace praetor::actors {
 namespace {
 
 using http::json_writer;
-using http::client::escape_path;
 
 // Consul's read endpoints, with the fields that the assessment examines.
 class imported_state_api {
@@ -89,7 +89,7 @@ private:
   }
 
   void add_instance(const storage::catalog_table::service_ptr& service) {
-    auto target = "/v1/health/service/" + escape_path(service->name);
+    auto target = "/v1/health/service/" + http::encode_path(service->name);
     if (!endpoints_.contains(target))
       add_members("/v1/catalog/services", [=](json_writer& json) {
         json.key_text(service->name);
@@ -108,7 +108,7 @@ private:
         json.field("Name", policy->name);
       });
       add_members(
-          "/v1/acl/policy/" + escape_path(policy->id),
+          "/v1/acl/policy/" + http::encode_path(policy->id),
           [=](json_writer& json) { json.field("Rules", policy->rules); });
     }
     for (const auto& method :
@@ -118,7 +118,7 @@ private:
         json.field("Type", method->type);
       });
       add_members(
-          "/v1/acl/auth-method/" + escape_path(method->name),
+          "/v1/acl/auth-method/" + http::encode_path(method->name),
           [=](json_writer& json) { write_config(json, method->config_json); });
     }
   }

@@ -2,6 +2,7 @@
 
 #include "http/client/client.hpp"
 #include "http/json/read.hpp"
+#include "http/uri.hpp"
 
 #include <algorithm>
 #include <array>
@@ -86,7 +87,7 @@ outcome print_plain(std::string_view name, const values& args) {
     out += shown(args[i]);
   }
   if (name == "urlquery")
-    return template_value(http::client::escape_query(out));
+    return template_value(http::encode_query(out));
   return template_value(name == "println" ? out + "\n" : out);
 }
 

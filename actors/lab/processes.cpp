@@ -10,6 +10,7 @@
 #include "http/client/client.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
+#include "http/uri.hpp"
 #include "storage/disk/posix_disk.hpp"
 
 namespace praetor::actors::lab {
@@ -99,10 +100,10 @@ constexpr std::string_view end_of_head = "\r\n\r\n";
 
 std::string bytes_of(const http::client::request& what) {
   using namespace http::client;
-  auto target = escape_path(what.path);
+  auto target = http::encode_path(what.path);
   char mark = '?';
   for (auto& [name, value] : what.query)
-    target += std::exchange(mark, '&') + name + '=' + escape_query(value);
+    target += std::exchange(mark, '&') + name + '=' + http::encode_query(value);
   return what.method + ' ' + target + ' ' + std::string(version) +
          "\r\nContent-Length: " + std::to_string(what.body.size()) +
          std::string(end_of_head) + what.body;

@@ -17,13 +17,19 @@ constexpr span founding_tick = std::chrono::milliseconds(100);
 // How often the log repeats that a server's release is not supported.
 constexpr span unsupported_report_interval = std::chrono::seconds(30);
 
+std::vector<node_id> unsupported_servers(const bootstrapper_state& state) {
+  std::vector<node_id> found;
+  for (auto& [id, check] : state.release_checks)
+    if (check.is_supported == false)
+      found.push_back(id);
+  return found;
+}
+
 server_list everyone(const bootstrapper_state& state) {
   server_list made;
   for (auto& [id, one] : state.known)
     made.servers.push_back(one);
-  for (auto& [id, check] : state.release_checks)
-    if (check.is_supported == false)
-      made.unsupported.push_back(id);
+  made.unsupported = unsupported_servers(state);
   return made;
 }
 
@@ -165,7 +171,7 @@ void exchange_with_strangers(bootstrapper_ptr self) {
 void on_seen(bootstrapper_ptr self, const server_list& now) {
   auto& state = self->state;
   auto& seen = state.seen.emplace();
-  const auto were_unsupported = everyone(state).unsupported;
+  const auto were_unsupported = unsupported_servers(state);
   // A verdict outlasts its server's absence, because Raft knows the address.
   for (auto& one : now.servers) {
     seen.emplace(one.id, one.address);
@@ -181,7 +187,7 @@ void on_seen(bootstrapper_ptr self, const server_list& now) {
   std::erase_if(state.known, [&](auto& each) {
     return each.first != state.own.id && !seen.contains(each.first);
   });
-  if (everyone(state).unsupported != were_unsupported)
+  if (unsupported_servers(state) != were_unsupported)
     publish_servers(self);
   exchange_with_strangers(self);
 }
@@ -211,7 +217,7 @@ void exchange_with_next(bootstrapper_ptr self, instant now) {
 // known. Servers without `bootstrap_expect` take part as well.
 std::vector<node_id> founders(const bootstrapper_state& state) {
   // A server of an unsupported release may belong to a cluster too.
-  for (const auto& id : everyone(state).unsupported)
+  for (const auto& id : unsupported_servers(state))
     if (state.seen->contains(id))
       return {};
   std::vector<node_id> found;

@@ -2,6 +2,7 @@
 
 #include "http/json/read.hpp"
 #include "http/pki/certificates.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 
 namespace praetor::http::ca {
@@ -59,8 +60,7 @@ vault_session::send(const char* method, const std::string& name_space,
     return named("failed to load the TLS files for Vault", tls.failure());
   client::external_request message{
       method,
-      client::url_with_path(settings_.address,
-                            "/v1/" + client::escape_path(path)),
+      client::url_with_path(settings_.address, "/v1/" + encode_path(path)),
       {{"X-Vault-Request", "true"}, {"Content-Type", "application/json"}},
       body.empty() ? "" : canonical_json(body),
       *std::move(tls)};

@@ -4,10 +4,11 @@
 #include "http/client/curl.hpp"
 #include "http/options.hpp"
 #include "http/record_path.hpp"
+#include "http/uri.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
-#include "protocol/base/uuid.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <algorithm>
@@ -246,31 +247,14 @@ std::string target(const client& self, const request& what,
   return url;
 }
 
-std::string escaped(std::string_view text, std::string_view kept) {
-  std::string out;
-  for (char c : text) {
-    auto byte = static_cast<unsigned char>(c);
-    bool plain = byte < 0x80 && (std::isalnum(byte) != 0 ||
-                                 kept.find(c) != std::string_view::npos);
-    if (plain)
-      out.push_back(c);
-    else
-      out += '%' + upper_case(to_hex(c));
-  }
-  return out;
+std::string encode_segment(std::string_view text) {
+  std::string encoded;
+  for (const char c : encode_name(text))
+    encoded += c == '/' ? "%2F" : std::string(1, c);
+  return encoded;
 }
 
 } // namespace
-
-std::string escape_path(std::string_view path) {
-  return escaped(path, "-_.~$&+,/:;=@");
-}
-
-std::string escape_query(std::string_view text) {
-  auto out = escaped(text, "-_.~ ");
-  std::replace(out.begin(), out.end(), ' ', '+');
-  return out;
-}
 
 error unexpected(const response& got) {
   return fail(errc::conflict,
@@ -314,20 +298,24 @@ api_response to_api_response(result<response> received) {
 }
 
 std::string client::url(const request& what) const {
-  auto host = how_.socket_path.empty() ? how_.host + how_.path_prefix
-                                       : escaped(how_.socket_path, "-_.~");
+  auto host =
+      how_.socket_path.empty()
+          ? how_.host + how_.path_prefix
+          : percent_encode(how_.socket_path, [](char c) {
+              return is_letter(c) || is_digit(c) ||
+                     std::string_view("-_.~").find(c) != std::string_view::npos;
+            });
   if (!what.target.empty())
     return how_.scheme + "://" + host + what.target;
-  auto out =
-      how_.scheme + "://" + host + encode_record_path(what.path) +
-      escaped(what.id, what.id == "." || what.id == ".." ? "" : "-_.~$&+,:;=@");
+  auto out = how_.scheme + "://" + host + encode_record_path(what.path) +
+             encode_segment(what.id);
   auto query = what.query;
   std::stable_sort(
       query.begin(), query.end(),
       [](const auto& a, const auto& b) { return a.first < b.first; });
   char mark = '?';
   for (const auto& [name, value] : query) {
-    out += mark + escape_query(name) + '=' + escape_query(value);
+    out += mark + encode_query(name) + '=' + encode_query(value);
     mark = '&';
   }
   return out;

@@ -125,8 +125,4 @@ error explained(const response& got);
 
 api_response to_api_response(result<response> received);
 
-/// Escaping as Go's net/url does it.
-std::string escape_path(std::string_view path);
-std::string escape_query(std::string_view text);
-
 } // namespace praetor::http::client

@@ -3,6 +3,7 @@
 #include "http/cloud/aws_profile.hpp"
 #include "http/cloud/documents.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
@@ -86,7 +87,7 @@ result<external_request> instance_role_request(const external_io& io) {
   auto role = call ? io.fetch(*call) : call.failure();
   if (!role)
     return role.failure();
-  call->url += client::escape_path(trimmed(*role));
+  call->url += encode_path(trimmed(*role));
   return call;
 }
 

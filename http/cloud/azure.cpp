@@ -2,6 +2,7 @@
 
 #include "http/cloud/provider.hpp"
 #include "http/json/members.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 
 namespace praetor::http::cloud {
@@ -52,7 +53,7 @@ result<std::string> azure_bearer(const join_arguments& args,
   }
   auto authority = first_nonempty({io.variable("AZURE_AUTHORITY_HOST"),
                                    "https://login.microsoftonline.com"});
-  auto path = "/" + client::escape_path(tenant) + "/oauth2/v2.0/token";
+  auto path = "/" + encode_path(tenant) + "/oauth2/v2.0/token";
   return fetch_bearer(io, form_post(url_with_path(authority, path), form));
 }
 
@@ -60,9 +61,9 @@ std::string azure_interfaces_path(const join_arguments& args) {
   if (!args.has("vm_scale_set"))
     return "/providers/Microsoft.Network/"
            "networkInterfaces?api-version=2023-09-01";
-  return "/resourceGroups/" + client::escape_path(args["resource_group"]) +
+  return "/resourceGroups/" + encode_path(args["resource_group"]) +
          "/providers/microsoft.Compute/virtualMachineScaleSets/" +
-         client::escape_path(args["vm_scale_set"]) +
+         encode_path(args["vm_scale_set"]) +
          "/networkInterfaces?api-version=2018-10-01";
 }
 
@@ -98,7 +99,7 @@ result<address_list> discover_azure(const join_arguments& args,
   auto bearer = azure_bearer(args, io, api);
   if (!bearer)
     return bearer.failure();
-  auto first_page = api + "subscriptions/" + client::escape_path(subscription) +
+  auto first_page = api + "subscriptions/" + encode_path(subscription) +
                     azure_interfaces_path(args);
   address_list addresses;
   auto listed =

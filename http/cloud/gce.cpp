@@ -5,6 +5,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/pattern.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
@@ -153,7 +154,7 @@ result<address_list> discover_gce(const join_arguments& args,
   auto zones = *gce_zone_pattern(args); // validated by `check_gce`
   auto url = url_with_path(
       first_nonempty({args["endpoint"], "https://compute.googleapis.com"}),
-      "/compute/v1/projects/" + client::escape_path(trimmed(*project)) +
+      "/compute/v1/projects/" + encode_path(trimmed(*project)) +
           "/aggregated/instances?");
   address_list addresses;
   auto filter = gce_filter(args);

@@ -6,6 +6,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/options.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
@@ -152,7 +153,7 @@ result<address_list> discover_k8s(const join_arguments& args,
   if (!call)
     return call.failure();
   auto name_space =
-      client::escape_query(first_nonempty({args["namespace"], "default"}));
+      encode_query(first_nonempty({args["namespace"], "default"}));
   auto url =
       url_with_path(call->url, "/api/v1/namespaces/" + name_space + "/pods?");
   call->headers["Accept"] = "application/json";

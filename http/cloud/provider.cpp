@@ -1,5 +1,6 @@
 #include "http/cloud/provider.hpp"
 
+#include "http/uri.hpp"
 #include "protocol/base/ip_address.hpp"
 
 namespace praetor::http::cloud {
@@ -11,7 +12,7 @@ std::string encode_form(const form_fields& fields) {
       form.append(form.empty() ? "" : "&")
           .append(name)
           .append("=")
-          .append(client::escape_query(value));
+          .append(encode_query(value));
   return form;
 }
 

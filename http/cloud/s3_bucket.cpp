@@ -5,6 +5,7 @@
 #include "http/json/base64.hpp"
 #include "http/options.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/public_text.hpp"
 
@@ -27,7 +28,7 @@ std::string escape_for_s3(std::string_view text, bool is_path) {
   for (const char c : text)
     escaped += c == ' '              ? "%20"
                : c == '/' && is_path ? "/"
-                                     : client::escape_query({&c, 1});
+                                     : encode_query({&c, 1});
   return escaped;
 }
 

@@ -17,11 +17,8 @@ constexpr std::string_view hex_digits = "0123456789abcdefABCDEF";
 
 std::string to_hex(std::string_view bytes) {
   std::string digits;
-  for (char c : bytes) {
-    auto byte = static_cast<unsigned char>(c);
-    digits += hex_digits[byte >> 4];
-    digits += hex_digits[byte & 15];
-  }
+  for (char c : bytes)
+    digits += to_hex(static_cast<unsigned char>(c));
   return digits;
 }
 

@@ -260,6 +260,20 @@ def conflict(node, tab, mine):
           "ONE\ntwo\nthree\nfour\n", "what is stored")
 
 
+@test("changes at both ends of a long text are compared line by line")
+def long_difference(binary):
+    node = Node(binary).start()
+    lines = [f"line {number}" for number in range(5000)]
+    node.put("/v1/kv/shared", "\n".join(lines))
+    tab = see(node, "dc1/kv/shared", "line 1")
+    tab.press("e")
+    tab.fill("textarea", "mine")
+    node.put("/v1/kv/shared", "\n".join(["first", *lines[1:-1], "last"]))
+    tab.until_text("The key has changed since you started editing")
+    tab.click_text("Save")
+    tab.until_text("unchanged lines: 4994", "[aria-label='Their changes']")
+
+
 @test("a save that conflicts shows both changes and loses neither")
 def conflicts(binary):
     node = Node(binary).start()

@@ -45,6 +45,14 @@ def waits(binary, home, old_release):
         node.until_log(f"an upgrade of the server at {last.address}")
     first.put("/v1/kv/a", "3")
     check(not is_value(last, "a", b"3", "&stale"), "it has the new entry")
+    # Raft still knows its address while gossip reports it as failed.
+    last.kill()
+    first.until_log("EventMemberFailed", 60)
+    first.put("/v1/kv/b", "1")
+    last.launch()
+    until("a new report", lambda: "EventMemberJoin" in first.log().rsplit(
+        "EventMemberFailed", 1)[1])
+    check(not is_value(last, "b", b"1", "&stale"), "it has caught up")
     last.stop()
     upgrade(last, binary)
     until("the write", lambda: last.is_ready() and is_value(last, "a", b"3"))

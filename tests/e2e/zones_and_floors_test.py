@@ -25,6 +25,16 @@ def populated(binary, home, names=ALL, **options):
     return site
 
 
+@test("an empty PrioritizeByLocality is accepted, and prefers no zone")
+def empty_setting(binary, home):
+    site = populated(binary, home)
+    for empty in {}, [], {"Mode": ""}:
+        site.define("service-resolver", "api", **FAILOVER)
+        site.until_dns("a", A)
+        site.define("service-resolver", "api", PrioritizeByLocality=empty)
+        site.until_dns("a", ALL)
+
+
 @test("DNS and ?near=_zone prefer the zone, then the region, then the rest")
 def zones(binary, home):
     site = populated(binary, home)

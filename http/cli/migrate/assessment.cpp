@@ -9,6 +9,7 @@
 #include "http/records/mesh/proxies.hpp"
 #include "http/records/migration/consul_files.hpp"
 #include "http/records/migration/consul_json.hpp"
+#include "http/uri.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/limit_checks.hpp"
 
@@ -20,7 +21,6 @@
 namespace praetor::http::cli {
 namespace {
 
-using client::escape_path;
 using client::text_at_path;
 
 // Removes what Consul computes, and users therefore do not write.
@@ -166,7 +166,7 @@ private:
     for (const auto& service : fields_of(services)) {
       std::string name = service.key();
       for (const auto& instance :
-           list("/v1/health/service/" + escape_path(name), "service instances"))
+           list("/v1/health/service/" + encode_path(name), "service instances"))
         block_unless(validate_instance(member_of(instance, "Service")),
                      "service " + name);
     }
@@ -215,7 +215,7 @@ private:
 
   void check_policies() {
     for (const auto& entry : list("/v1/acl/policies", "ACL policies")) {
-      auto policy = read("/v1/acl/policy/" + escape_path(text_of(entry, "ID")));
+      auto policy = read("/v1/acl/policy/" + encode_path(text_of(entry, "ID")));
       auto rules = text_of(policy, "Rules");
       auto subject = "ACL policy " + text_of(entry, "Name");
       if (auto parsed = model::parse_acl_rules(rules); !parsed)
@@ -239,7 +239,7 @@ private:
                 " is not supported. Use jwt, kubernetes or oidc.");
         continue;
       }
-      auto details = read("/v1/acl/auth-method/" + escape_path(method.name));
+      auto details = read("/v1/acl/auth-method/" + encode_path(method.name));
       method.config_json = boost::json::serialize(member_of(details, "Config"));
       if (details.is_object())
         block_unless(check_method(method), subject);

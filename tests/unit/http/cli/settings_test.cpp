@@ -120,10 +120,7 @@ TEST_CASE("what is wrong with certificates is told before any call") {
         "lstat /nonexistent: no such file or directory (the CA path)");
 }
 
-TEST_CASE("URLs are escaped as Go escapes them, queries sorted by name") {
-  CHECK(escape_path("a b/c?d%e#f+g&h=i,j;k:l@m$n") ==
-        "a%20b/c%3Fd%25e%23f+g&h=i,j;k:l@m$n");
-  CHECK(escape_query("x y+z/~") == "x+y%2Bz%2F~");
+TEST_CASE("queries are escaped, and sorted by name") {
   settings how;
   how.datacenter = "dc2";
   how.stale = true;
