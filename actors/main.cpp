@@ -18,7 +18,7 @@
 #include "actors/host/setup.hpp"
 #include "actors/lab/agent_process.hpp"
 #include "actors/lab/command.hpp"
-#include "actors/move/command.hpp"
+#include "actors/migration/host/command.hpp"
 #include "actors/node/agent_events.hpp"
 #include "actors/node/auto_config_client.hpp"
 #include "actors/node/builtin_proxy.hpp"

@@ -28,8 +28,8 @@ ROOMS = {
                "transport", "probes", "certificates", "metrics", "profile",
                "writes", "raft", "leader", "server", "backup", "serving", "dns",
                "gossip", "agent", "grpc", "proxies", "offline", "migration",
-               "peering", "enrollment", "node", "move", "host", "sim", "lab",
-               ""],
+               "peering", "enrollment", "node", "migration/host", "host", "sim",
+               "lab", ""],
     "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",
              "grpc", "client", "ca", "cloud", "doctor", "cli"],
     "storage": ["state", "disk", "consul"],
@@ -258,8 +258,9 @@ def check_inspect(source, header, line, body):
 
 
 def room_of(path):
-    parts = path.split("/")
-    return parts[1] if len(parts) > 2 else ""
+    folder, *directories, _ = path.split("/")
+    nested = "/".join(directories[:2])
+    return nested if nested in ROOMS[folder] else "".join(directories[:1])
 
 
 def check_room(source, line, name):

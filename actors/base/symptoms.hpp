@@ -3,7 +3,7 @@
 // Where any thread records the outcomes of requests and probes, until the
 // health monitor collects them. Counting a request takes no lock.
 
-#include "protocol/health/request_window.hpp"
+#include "protocol/doctor/request_window.hpp"
 
 #include <atomic>
 #include <memory>

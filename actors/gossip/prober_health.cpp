@@ -5,8 +5,8 @@
 #include "actors/messages/job_board.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/error_hints.hpp"
-#include "protocol/health/agent_report.hpp"
-#include "protocol/health/links.hpp"
+#include "protocol/doctor/agent_report.hpp"
+#include "protocol/doctor/links.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -18,7 +18,7 @@
 #include "http/pki/host_certificates.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
-#include "protocol/health/agent_report.hpp"
+#include "protocol/doctor/agent_report.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/state/peering/addresses.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "actors/config/files.hpp"
 #include "actors/config/flags.hpp"
-#include "actors/move/units.hpp"
+#include "actors/migration/host/units.hpp"
 #include "http/file.hpp"
 #include "http/json/format.hpp"
 #include "protocol/base/ascii.hpp"

@@ -3,7 +3,7 @@
 // The installed systemd unit of the agent, and the file that configures it.
 
 #include "actors/config/unit_file.hpp"
-#include "actors/move/unit_account.hpp"
+#include "actors/migration/host/unit_account.hpp"
 #include "protocol/base/result.hpp"
 
 #include <boost/json/object.hpp>

@@ -2,7 +2,7 @@
 
 // HTTP sessions record empty results here, and the health monitor judges them.
 
-#include "protocol/health/empty_lookups.hpp"
+#include "protocol/doctor/empty_lookups.hpp"
 
 #include <atomic>
 #include <mutex>

@@ -4,7 +4,7 @@
 // the findings that `doctor` and the web UI show. Any thread can use it.
 
 #include "protocol/base/query_watch.hpp"
-#include "protocol/health/severity.hpp"
+#include "protocol/doctor/severity.hpp"
 
 #include <memory>
 #include <mutex>

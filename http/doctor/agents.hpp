@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 #include <boost/json/value.hpp>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "http/doctor/report.hpp"
-#include "protocol/health/federation_diagnosis.hpp"
+#include "protocol/doctor/federation_diagnosis.hpp"
 
 #include <boost/json/value.hpp>
 

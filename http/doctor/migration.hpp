@@ -3,7 +3,7 @@
 // Interprets the status of a live migration from Consul.
 
 #include "http/text_layout.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 #include <boost/json/value.hpp>
 

@@ -3,7 +3,7 @@
 // The part of `praetor doctor` that agents also run, for GET /v1/agent/doctor.
 
 #include "http/client/client.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 #include <functional>
 

@@ -2,7 +2,7 @@
 
 // The findings about failing services and nodes, as the web UI shows them.
 
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 #include <boost/json/value.hpp>
 

@@ -2,10 +2,10 @@
 // same from its own bytes, and a member that hears it keeps its invariants.
 
 #include "protocol/base/assert.hpp"
+#include "protocol/doctor/agent_report.hpp"
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
 #include "protocol/gossip/memberlist.hpp"
-#include "protocol/health/agent_report.hpp"
 #include "protocol/health/external/messages.hpp"
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 #include "actors/agent/diagnostics/cluster_review.hpp"
 
-#include "protocol/health/empty_lookups.hpp"
+#include "protocol/doctor/empty_lookups.hpp"
 #include "storage/state/catalog/catalog_summary.hpp"
 #include "storage/state/review/review.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/agent/diagnostics/health_monitor.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 namespace praetor::actors {
 

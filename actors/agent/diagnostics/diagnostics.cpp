@@ -13,7 +13,7 @@
 #include "http/read_action.hpp"
 #include "http/records/agent/reports.hpp"
 #include "http/uri.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 #include <ctime>
 

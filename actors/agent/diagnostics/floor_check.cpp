@@ -1,6 +1,6 @@
 #include "actors/agent/diagnostics/floor_check.hpp"
 
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 #include "storage/state/discovery/floors.hpp"
 
 #include <fmt/format.h>

@@ -7,8 +7,8 @@
 #include "actors/runtime/cached_time.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/errors.hpp"
-#include "protocol/health/diagnosis.hpp"
-#include "protocol/health/empty_lookups.hpp"
+#include "protocol/doctor/diagnosis.hpp"
+#include "protocol/doctor/empty_lookups.hpp"
 
 #include <caf/send.hpp>
 

@@ -4,11 +4,11 @@
 // sends the result to the servers. On a server, it also holds their reports.
 
 #include "actors/agent/diagnostics/self_checks.hpp"
-#include "protocol/health/fleet.hpp"
-#include "protocol/health/links.hpp"
-#include "protocol/health/observer.hpp"
-#include "protocol/health/report_schedule.hpp"
-#include "protocol/health/request_window.hpp"
+#include "protocol/doctor/fleet.hpp"
+#include "protocol/doctor/links.hpp"
+#include "protocol/doctor/observer.hpp"
+#include "protocol/doctor/report_schedule.hpp"
+#include "protocol/doctor/request_window.hpp"
 #include <set>
 
 namespace praetor::actors {

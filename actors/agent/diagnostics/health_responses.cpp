@@ -4,7 +4,7 @@
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/wall_time.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 namespace praetor::actors {
 namespace {

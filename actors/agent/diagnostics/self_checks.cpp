@@ -10,7 +10,7 @@
 #include "actors/messages/common_jobs.hpp"
 #include "actors/metrics/process.hpp"
 #include "protocol/base/public_text.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 #include "storage/state/clients/limits.hpp"
 #include "storage/state/peering/table.hpp"
 

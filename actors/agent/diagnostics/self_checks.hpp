@@ -3,7 +3,7 @@
 // Derives an agent's problems from its jobs, resources and configuration.
 
 #include "actors/agent/context.hpp"
-#include "protocol/health/agent_report.hpp"
+#include "protocol/doctor/agent_report.hpp"
 
 namespace praetor::actors {
 

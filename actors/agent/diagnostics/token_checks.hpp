@@ -4,7 +4,7 @@
 // before a request reveals it.
 
 #include "actors/agent/context.hpp"
-#include "protocol/health/agent_report.hpp"
+#include "protocol/doctor/agent_report.hpp"
 
 namespace praetor::actors {
 

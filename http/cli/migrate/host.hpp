@@ -1,6 +1,6 @@
 #pragma once
 
-// The options of `migrate host`, which actors/move/ executes.
+// The options of `migrate host`, which actors/migration/host/ executes.
 
 #include "http/cli/call.hpp"
 

@@ -4,7 +4,7 @@
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/base/wall_time.hpp"
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 
 #include <algorithm>
 #include <set>

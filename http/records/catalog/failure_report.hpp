@@ -4,7 +4,7 @@
 // the web UI and `doctor` say the same.
 
 #include "http/json/write.hpp"
-#include "protocol/health/failure_groups.hpp"
+#include "protocol/doctor/failure_groups.hpp"
 #include "protocol/model/change.hpp"
 
 #include <functional>

@@ -3,7 +3,7 @@
 // The findings of `doctor` that follow from the replicated state. These
 // functions scan whole tables and read history files, so no loop may run them.
 
-#include "protocol/health/diagnosis.hpp"
+#include "protocol/doctor/diagnosis.hpp"
 #include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"
 

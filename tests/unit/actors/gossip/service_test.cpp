@@ -1,7 +1,7 @@
 #include "actors/gossip/service.hpp"
 
+#include "protocol/doctor/agent_report.hpp"
 #include "protocol/gossip/codec.hpp"
-#include "protocol/health/agent_report.hpp"
 
 #include <doctest/doctest.h>
 
