@@ -30,6 +30,7 @@ status agent_node::start() {
   parts.wall = [this] {
     return day_one + clock.now().time_since_epoch().count();
   };
+  parts.booted_at = booted_at_;
   parts.seed = chance_.next();
   member_ = std::make_unique<member>(std::move(parts));
   return {};

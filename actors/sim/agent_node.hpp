@@ -21,6 +21,8 @@ public:
   /// The process ends and the power fails. The actors end when the world next
   /// settles.
   void crash(storage::simulated_disk::crash_options how);
+  /// Gives the host another boot ID, and starts its uptime over.
+  void reboot() { booted_at_ = clock.now(); }
   void pause() { net_.pause(number_); }
   void resume() { net_.resume(number_); }
 
@@ -42,6 +44,7 @@ private:
   agent_config config_;
   const member_settings& rules_;
   prng chance_;
+  instant booted_at_{};
   std::unique_ptr<io::carrier> carrier_;
   std::unique_ptr<member> member_;
 };

@@ -7,6 +7,7 @@
 #include "actors/node/services.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/http/own_api.hpp"
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/sim/borrowed_disk.hpp"
 #include "actors/sim/gossip_wire.hpp"
@@ -60,8 +61,10 @@ member::member(member_parts parts)
   environment.open_disk = [&] {
     return std::make_unique<borrowed_disk>(*parts.disk);
   };
-  environment.read_host_time = [time = parts.time] {
-    return host_time{"boot", time->now().time_since_epoch(), {}, time->now()};
+  environment.read_host_time = [time = parts.time, boot = parts.booted_at] {
+    return host_time{std::to_string(boot.time_since_epoch().count()),
+                     time->now() - boot, time->now().time_since_epoch(),
+                     time->now()};
   };
   environment.wall = parts.wall;
   environment.equip_agent = [&](agent_context& context) {
@@ -74,7 +77,7 @@ member::member(member_parts parts)
   services_->core = parts.core;
   services_->identify(parts.config, parts.id);
   services_->spawn(environment);
-  // Hosts do not reboot in a simulation, and every stop counts as short.
+  // A host's processes outlast even its reboot, so every stop counts as short.
   parts.kept.has_run_recently =
       parts.config.checks_policy.status_max_age > span{};
   services_->configure(parts.config, std::move(services), std::move(checks),
@@ -185,10 +188,23 @@ const dns_responder_actor& member::dns() const {
 http_session_actor member::open_session() {
   const auto* services = &services_->per_loop.front()->services;
   auto session = io::spawn_on(system_, nullptr, http_session, services);
-  if (sessions_.size() == sessions_.capacity())
-    std::erase_if(sessions_, [](auto& known) { return !known.lock(); });
-  sessions_.push_back(caf::actor_cast<caf::weak_actor_ptr>(session));
+  end_with_node(session);
   return session;
+}
+
+void member::call_own_api(api_request call, api_callback done) {
+  end_with_node(system_.spawn([this, call = std::move(call),
+                               done = std::move(done)](
+                                  caf::event_based_actor* self) {
+    // The handler owns the connection, which would otherwise cancel the call.
+    auto api = std::make_shared<own_api>();
+    api->call(self, [this] { return open_session(); }, call,
+              [self, done](const http::api_response& response) {
+                done(response);
+                self->quit();
+              });
+    return caf::behavior{[api](at::stop) {}};
+  }));
 }
 
 void member::reload(agent_config config) {

@@ -11,6 +11,7 @@
 #include "actors/serving/serving.hpp"
 #include "actors/sim/faults/injected_faults.hpp"
 #include "actors/sim/node_clock.hpp"
+#include "actors/runtime/api_client.hpp"
 
 namespace praetor::actors {
 class node_services;
@@ -56,6 +57,7 @@ struct member_parts {
   std::function<wall_ns()> wall;
   bool has_history = false; // the server belongs to a cluster already
   std::uint64_t seed = 0;
+  instant booted_at{};
 };
 
 class member {
@@ -72,6 +74,9 @@ public:
   const dns_responder_actor& dns() const;
   /// Spawns the session of a new HTTP connection, which ends with the node.
   http_session_actor open_session();
+  /// Sends a request as the agent's proxies do. `done` is not called if the
+  /// node ends first.
+  void call_own_api(api_request call, api_callback done);
   void reload(agent_config config);
   /// What a signal makes a real node save. The world must settle afterwards.
   void prepare_stop();
@@ -89,6 +94,12 @@ private:
   bootstrapper_actor spawn_bootstrapper(const member_parts& parts);
   void spawn_keeper(const member_parts& parts);
   void equip_agent(const member_parts& parts, agent_context& context);
+  template <class Handle>
+  void end_with_node(const Handle& actor) {
+    if (sessions_.size() == sessions_.capacity())
+      std::erase_if(sessions_, [](auto& known) { return !known.lock(); });
+    sessions_.push_back(caf::actor_cast<caf::weak_actor_ptr>(actor));
+  }
   template <class Handle>
   Handle adopt(Handle made) {
     actors_.push_back(caf::actor_cast<caf::strong_actor_ptr>(made));

@@ -139,6 +139,12 @@ std::vector<storm_event> host_faults(site& where) {
          auto host = where.pick_host(rng);
          where.restart_agent(host, random_between(rng, 0s, 3s));
        }},
+      {"reboot",
+       [&](prng& rng) {
+         auto host = where.pick_host(rng);
+         where.restart_agent(host, random_between(rng, 1s, 20s));
+         cluster.agent_at(host).reboot();
+       }},
       {"leave", [&](prng& rng) { leave_and_return(where, rng); }, true},
   };
 }

@@ -29,9 +29,12 @@ sent_lookup judge::begin(const lookup& query) {
   for (std::size_t server = 0; server < site_.cluster.size(); ++server)
     if (auto state = site_.cluster.at(server).newest())
       lag = std::max(lag, site_.past.lag_of(state->applied, site_.now()));
-  // An agent takes the silence of a view for the absence of changes.
+  // An agent takes the silence of a view for the absence of changes, and a
+  // proxy would rather have old endpoints than none.
   const auto seen_data =
-      site_.cluster.net().is_misled(query.host) ? 0 : memory.data[query.name];
+      query.is_for_proxy || site_.cluster.net().is_misled(query.host)
+          ? 0
+          : memory.data[query.name];
   return {query,
           site_.now(),
           site_.now() - lag,
@@ -63,8 +66,8 @@ instant judge::admitted_time(const sent_lookup& request,
       mode.empty() && received.is_marked_stale && query.kind != endpoint::key &&
       site_.cluster.agent_at(query.host).config().outage.serve_default_reads;
   const bool is_stale = mode == "stale" || mode == "cached" || has_fallen_back;
-  // Neither a DNS response nor a denial states its age.
-  if (request.query.kind == endpoint::dns ||
+  // No DNS response, proxy's result or denial states its age.
+  if (query.kind == endpoint::dns || query.is_for_proxy ||
       (is_stale && received.content.is_forbidden))
     return {};
   return is_stale ? request.sent - received.age - unreported_age_max

@@ -47,6 +47,8 @@ stored_data copy_data(const storage::state& state) {
 token_rights copy_rights(const storage::acl_table& acl) {
   token_rights rights;
   for (const auto& token : acl.tokens().values("")) {
+    if (token->expires != 0) // `visitor` checks its own answers
+      continue;
     auto& readable = rights[token->secret];
     auto add_rules = [&](const model::acl_policy_ptr& policy) {
       for (const std::string service : all_services)
@@ -86,6 +88,8 @@ stored_settings copy_acl_settings(const storage::acl_table& acl) {
   for (const auto& role : acl.roles().values(""))
     settings[role->name] = names_in(links_of(role->grants));
   for (const auto& token : acl.tokens().values("")) {
+    if (token->expires != 0) // nobody orders its deletion
+      continue;
     auto text = links_of(token->grants);
     for (const auto& id : token->roles)
       if (auto role = acl.role(id))

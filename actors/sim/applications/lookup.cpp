@@ -75,8 +75,8 @@ std::string lookup::target() const {
 }
 
 std::string lookup::describe() const {
-  return fmt::format("{} on node {} with token {}", target(), host,
-                     token.substr(0, 8));
+  return fmt::format("{} on node {} with token {}{}", target(), host,
+                     token.substr(0, 8), is_for_proxy ? " for a proxy" : "");
 }
 
 std::string picture::describe() const {

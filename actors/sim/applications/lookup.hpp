@@ -62,6 +62,7 @@ struct lookup {
   std::string mode = {}; // "", "stale", "cached" or "consistent"
   std::string token = {};
   bool has_edns = true;
+  bool is_for_proxy = false;
 
   /// A DNS name, or a path with the beginning of its query.
   std::string target() const;

@@ -99,6 +99,9 @@ void readers::add_host(std::size_t host) {
   auto& second = add(style::watcher, endpoint::health, 5s, 55s);
   if (rng.below(2) == 0)
     second.query = first.query;
+  auto& proxy = add(style::watcher, endpoint::health, 5s, 55s).query;
+  proxy.mode = "stale";
+  proxy.is_for_proxy = true;
   add(style::watcher, endpoint::key, 5s, 55s);
   auto& trigger = add(style::watcher, endpoint::service_list, 5s, 55s);
   trigger.dependent = &add(style::triggered, endpoint::catalog, 1s, 2s);
@@ -117,14 +120,18 @@ void readers::ask(reader& caller) {
   auto& query = caller.query;
   if (!caller.believed || caller.believed->content.is_forbidden)
     query.token = site_.token_of(caller.holder);
-  auto done = [this, &caller, attempt = ++caller.attempt,
-               request = judge_.begin(query)](std::optional<answer> received) {
+  auto check = [this, request = judge_.begin(query)](
+                   const std::optional<answer>& received) {
     site_.cluster.kept.line(site_.now(), [&] {
       return "lookup " + request.query.describe() + ": " +
              (received ? received->content.describe() : "error");
     });
     if (received)
       judge_.check(request, *received);
+  };
+  const auto attempt = ++caller.attempt;
+  auto done = [this, &caller, check, attempt](std::optional<answer> received) {
+    check(received);
     if (attempt == caller.attempt)
       on_answer(caller, std::move(received));
   };
@@ -149,10 +156,18 @@ void readers::ask(reader& caller) {
                                    caller.has_error = false;
                                });
   }
-  send_http(site_.cluster, query.host, request,
-            [done, kind = query.kind](const http_response& response) {
-              done(answer_in(kind, response));
-            });
+  auto on_response = [done, kind = query.kind](const http_response& response) {
+    done(answer_in(kind, response));
+  };
+  if (!query.is_for_proxy)
+    return send_http(site_.cluster, query.host, request, on_response);
+  auto on_update = [&caller, check, attempt](const http_response& response) {
+    auto received = answer_in(caller.query.kind, response);
+    check(received);
+    if (attempt == caller.attempt)
+      caller.believed = std::move(received);
+  };
+  send_as_proxy(site_.cluster, query.host, request, on_update, on_response);
 }
 
 void readers::on_answer(reader& caller, std::optional<answer> received) {
@@ -161,7 +176,7 @@ void readers::on_answer(reader& caller, std::optional<answer> received) {
   const bool is_final = !caller.has_error && !received->is_marked_stale;
   if (received) {
     const bool is_news =
-        !caller.believed ||
+        !caller.believed || caller.query.is_for_proxy ||
         judge_.is_news(caller.query, *caller.believed, *received);
     if (is_news || caller.kind != style::watcher)
       caller.believed = std::move(received);

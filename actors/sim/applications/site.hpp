@@ -26,6 +26,7 @@ enum class account : std::uint8_t {
   files,
   agent, // its serial is the number of the host
   root,
+  visitor, // its only token expires
 };
 
 std::string secret_of(account holder, std::size_t serial = 0);

@@ -5,6 +5,8 @@
 #include "actors/sim/applications/lock_holder.hpp"
 #include "actors/sim/applications/readers.hpp"
 #include "actors/sim/applications/teams.hpp"
+#include "actors/sim/applications/visitor.hpp"
+#include "actors/sim/applications/writer.hpp"
 
 namespace praetor::actors::sim {
 namespace apps {
@@ -33,6 +35,8 @@ struct week::parts {
   apps::administrator admin{where};
   apps::readers callers{where, checks};
   std::deque<apps::lock_holder> holders = {};
+  apps::visitor guest{where};
+  apps::writer author{where};
 
   void on_entry();
   void sample();
@@ -150,7 +154,7 @@ week::~week() {
 
 void week::start() {
   using namespace apps;
-  auto& [where, checks, services, admin, callers, holders] = *parts_;
+  auto& [where, checks, services, admin, callers, holders, guest, author] = *parts_;
   auto& cluster = where.cluster;
   // An agent would cache that its token does not exist yet.
   for (const auto& [host, condition] : where.model.hosts)
@@ -159,10 +163,12 @@ void week::start() {
     cluster.checks().violate("failed to create the ACL records");
   cluster.heal();
   services.start();
+  guest.start();
   for (const auto& [host, condition] : where.model.hosts)
     holders.emplace_back(where, checks, host).begin_round();
   parts_->converge(1s);
   callers.start();
+  author.start();
   parts_->converge(1s);
   if (!admin.save_backup())
     cluster.checks().violate("failed to save a snapshot");

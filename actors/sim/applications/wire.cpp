@@ -1,6 +1,7 @@
 #include "actors/sim/applications/wire.hpp"
 
 #include "actors/serving/http/http_session.hpp"
+#include "http/records/render_records.hpp"
 
 #include <caf/send.hpp>
 #include <fmt/core.h>
@@ -102,6 +103,24 @@ void await_accept(world& cluster, network::sender node,
   });
 }
 
+http_response response_of(const http::api_response& response) {
+  return {response.status,
+          {{"x-consul-index", std::to_string(response.index)}},
+          response.records ? http::render_records(*response.records)
+                           : response.body};
+}
+
+// A proxy notices the end of its agent by the end of its stream.
+void await_end(world& cluster, network::sender node,
+               const std::shared_ptr<response_handler>& pending) {
+  cluster.time.after(1s, [&cluster, node, pending] {
+    if (*pending && cluster.net().is_alive(node))
+      await_end(cluster, node, pending);
+    else if (auto done = std::exchange(*pending, nullptr))
+      done({});
+  });
+}
+
 // RFC 1035, section 4.1, and RFC 6891, section 6.1.
 std::string encode_question(std::string_view name, bool has_edns) {
   auto packet = "\0\7\1\0\0\1\0\0\0\0\0"s + (has_edns ? '\1' : '\0');
@@ -186,6 +205,35 @@ void send_http(world& cluster, std::size_t node, const http_request& request,
   };
   cluster.net().at_server(node, time.now(), connect);
   await_accept(cluster, {node, cluster.net().at(node).life}, exchange);
+}
+
+void send_as_proxy(world& cluster, std::size_t node, const http_request& request,
+                   const response_handler& on_update, response_handler done) {
+  auto& time = cluster.time;
+  auto pending = std::make_shared<response_handler>(std::move(done));
+  auto complete = [pending](const http_response& response) {
+    if (auto handler = std::exchange(*pending, nullptr))
+      handler(response);
+  };
+  auto in_next_event = [&time](const response_handler& handler) {
+    return [&time, handler](const http::api_response& response) {
+      time.after(loopback_delay,
+                 std::bind_front(handler, response_of(response)));
+    };
+  };
+  const api_request call{
+      .target = request.target,
+      .token = request.token,
+      .headers = {{"Cache-Control",
+                   "must-revalidate, stale-if-error=2147483647"}},
+      .on_update = std::make_shared<update_listener::element_type>(
+          in_next_event(on_update))};
+  time.after(request.timeout, [complete] { complete({}); });
+  cluster.net().at_server(
+      node, time.now(), [&cluster, node, call, done = in_next_event(complete)] {
+        cluster.member_at(node)->call_own_api(call, done);
+      });
+  await_end(cluster, {node, cluster.net().at(node).life}, pending);
 }
 
 void send_dns(world& cluster, std::size_t node, const std::string& name,

@@ -27,7 +27,10 @@ mutated_sources = {
   'agent': [
     'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
     'actors/serving/rpc/hashed_tokens.cpp',
-    'actors/serving/store/grant_table.cpp', 'protocol/agent/resuming.cpp',
+    'actors/serving/store/grant_table.cpp',
+    'actors/serving/store/store_reads.cpp',
+    'actors/serving/store/store_updates.cpp',
+    'actors/serving/store/store_upkeep.cpp', 'protocol/agent/resuming.cpp',
     'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp',
     'storage/state/restore/generation.cpp'],
 }
