@@ -114,29 +114,6 @@ bool has_alias(std::string_view response) {
   });
 }
 
-std::vector<std::string> aliased_services(std::string_view response,
-                                          const settings& rules) {
-  reply message((query_message()));
-  std::vector<std::string> services;
-  if (!decode_response(response, message))
-    return services;
-  for (const auto* section : {&message.answers, &message.additional})
-    for (const auto& alias : *section) {
-      wire_name name{};
-      std::size_t offset = 0;
-      if ((alias.type != type::cname && alias.type != type::srv) ||
-          !read_name(message.at(alias.target), offset, name))
-        continue;
-      auto target =
-          parse_question(name, type::a, {rules.domain, rules.alt_domain});
-      if (target.what == asked::kind::service && target.peer.empty() &&
-          (target.datacenter.empty() ||
-           equals_ignoring_case(target.datacenter, rules.datacenter)))
-        services.push_back(std::move(target.name));
-    }
-  return services;
-}
-
 bool has_answers_of(std::string_view earlier, std::string_view response,
                     bool is_sample) {
   return is_name_error(earlier) == is_name_error(response) &&

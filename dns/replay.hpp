@@ -22,9 +22,6 @@ std::size_t sample_size(std::string_view query, transport via,
 std::size_t answer_count(std::string_view response);
 bool is_name_error(std::string_view response);
 bool has_alias(std::string_view response);
-/// The services of this datacenter that its CNAME and SRV records point to.
-std::vector<std::string> aliased_services(std::string_view response,
-                                          const settings& rules);
 /// Whether two responses have the same result and answers, in any order.
 /// `earlier` may have more if the other `is_sample`.
 bool has_answers_of(std::string_view earlier, std::string_view response,

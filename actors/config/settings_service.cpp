@@ -271,8 +271,9 @@ constexpr setting service_table[] = {
              "it to give stale DNS answers."),
     RELOADED("dns_config.use_cache", config.dns.use_cache,
              "Unset, a client agent answers frequent DNS queries itself while "
-             "its copy is current. If true, it answers all from its cache, "
-             "whatever the age. If false, it forwards each one."),
+             "its copy is current. If true, it also answers rare ones, and "
+             "uses its copy after any failure. If false, it asks a server for "
+             "each one."),
     RELOADED("dns_config.cache_max_age", config.dns.cache_max_age,
              "Maximum age of a cached DNS answer. 0s means no limit."),
     RELOADED(

@@ -8,7 +8,6 @@
 #include "actors/dns/dns_permitted.hpp"
 #include "actors/dns/dns_prepared.hpp"
 #include "actors/dns/dns_store.hpp"
-#include "actors/dns/dns_views.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/raft/read_modes.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -362,7 +361,6 @@ void catch_up(dns_responder_ptr self, const dns_question& question) {
   auto lease = acquire_forward(self->state, question);
   if (!lease)
     return send_failure(self->state, question);
-  self->state.has_forwarded = self->state.help.servers != nullptr;
   const auto mode = self->state.help.servers ? read_mode::lease
                                              : unless_lagging(read_mode::lease);
   request(self, self->state.help.cluster, at::read::value, mode)
@@ -381,16 +379,15 @@ void catch_up(dns_responder_ptr self, const dns_question& question) {
 void reply_as_client(dns_responder_ptr self, const dns_question& question,
                      bool is_fresh) {
   auto& state = self->state;
-  const auto local =
-      answer_from_store(state, question, token_for(state, question));
-  if (local == local_answer::needs_recursor)
-    recurse(state, question);
-  else if (local == local_answer::given)
+  const auto token = token_for(state, question);
+  const auto need = answer_from_store(state, question, token);
+  if (need.what == service_need::nothing)
     return;
-  else if (!is_fresh && is_too_old(state, state.memory->newest(), true))
+  state.has_forwarded = need.what != service_need::records;
+  if (!is_fresh && is_too_old(state, state.memory->newest(), true))
     catch_up(self, question);
   else
-    ask_server(self, state.help.servers, question);
+    answer_through_server(self, question, token, need);
 }
 
 void reply_to(dns_responder_ptr self, const dns_question& question,
@@ -434,9 +431,6 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
 
 void on_question(dns_responder_ptr self, const dns_question& question) {
   auto& help = self->state.help;
-  if (help.views && help.freshness && help.freshness->use_cache &&
-      answer_from_views(self, question, token_for(self->state, question)))
-    return;
   if (!help.access || help.servers)
     return reply_to(self, question, false);
   ask_rights(self, {help.access, {}, help.datacenters},
@@ -461,8 +455,6 @@ void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
   auto relay = [&state, question, lease](const std::string& response) {
     relay_server_response(state, question, response);
   };
-  if (state.help.store)
-    return resolve_through_store(self, question, std::move(query), relay);
   request(self, by, at::resolve::value, std::move(query))
       .then([relay](const remote_packet& reply) { relay(reply.bytes); },
             [relay](caf::error&) { relay({}); });

@@ -14,7 +14,6 @@
 
 namespace praetor::actors {
 
-class agent_cache;
 class answer_store;
 struct serving_parts;
 
@@ -76,8 +75,9 @@ struct dns_freshness {
   bool allow_stale = true;
   /// The same counts for a server that has not heard of the leader for so long.
   span max_stale = span::max();
-  /// A client agent answers from its views, up to this age; 0: of any age.
-  /// Implies `allow_stale`.
+  /// A client agent answers from a current copy from the first query on, and
+  /// after any failure from one up to this age; 0: of any age. Implies
+  /// `allow_stale`.
   bool use_cache = false;
   span cache_max_age{};
   bool serves_stale = false; // outage.serve_stale
@@ -85,7 +85,10 @@ struct dns_freshness {
 
   /// Whether a client agent may answer from a copy that notices keep current.
   bool allows_current_copy() const {
-    return allow_stale && !forwards_all && max_stale >= std::chrono::seconds(2);
+    constexpr span unnoticed_age_max = std::chrono::seconds(2);
+    return use_cache
+               ? saved_age_max() >= unnoticed_age_max
+               : allow_stale && !forwards_all && max_stale >= unnoticed_age_max;
   }
 
   /// The oldest data that a client agent answers from; negative: none.
@@ -113,8 +116,6 @@ struct dns_helpers {
   std::shared_ptr<const dns_freshness> freshness;
   /// Gets the times of queries, which also needs `time`.
   std::shared_ptr<metrics_registry> measured = {};
-  /// Of a client agent, for `use_cache`, which also needs `time`.
-  std::shared_ptr<const agent_cache> views = {};
   /// Of the same loop. Null: clients are neither counted nor limited.
   const serving_parts* serving = nullptr;
   /// Of a client agent. It needs `freshness` and `time`.

@@ -1,16 +1,59 @@
 #include "actors/dns/dns_store.hpp"
 
 #include "actors/dns/dns_aliases.hpp"
+#include "actors/dns/dns_clients.hpp"
 #include "actors/dns/dns_isolation.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "actors/serving/store/answer_store.hpp"
+#include "actors/serving/store/store_fetch.hpp"
 #include "dns/replay.hpp"
 #include "dns/stale_mark.hpp"
 
 namespace praetor::actors {
 
 namespace {
+
+// An instance's address may be the name of another service.
+constexpr std::size_t fetches_per_query_max = 8;
+
+// The records that were fetched for one query, by the name of their service.
+using fetched_services = std::map<std::string, view_content_ptr, std::less<>>;
+
+// A catalog for one query that has only the services which `find` returns.
+class partial_catalog final : public dns_view {
+public:
+  using finder = std::function<view_content_ptr(std::string_view service)>;
+
+  partial_catalog(const dns_responder_state& responder, finder find)
+      : dns_view(*responder.memory, responder.memory->newest()),
+        find_(std::move(find)) {}
+
+  std::shared_ptr<const dns::service_entries>
+  service(std::string_view name) const override {
+    last_read_ = find_(name);
+    auto entries = last_read_ ? last_read_->entries() : nullptr;
+    unserved_ -= entries ? 1 : 0;
+    return entries;
+  }
+  std::optional<model::proximity>
+  reach(const model::instance_subset& subset,
+        const dns::settings& rules) const override {
+    return last_read_ ? last_read_->reach(subset, rules) : std::nullopt;
+  }
+  // Every lookup, of whatever kind, begins with this call.
+  bool has_leader() const override {
+    ++unserved_;
+    return true;
+  }
+  // True if it has served all lookups so far.
+  bool is_complete() const { return unserved_ == 0 && !was_asked(); }
+  bool has_served() const { return last_read_ != nullptr; }
+
+private:
+  finder find_;
+  mutable int unserved_ = 0;
+  mutable view_content_ptr last_read_;
+};
 
 // As on a server, a response may end in a host name; see `relay_response`.
 dns::outcome render_from(dns_responder_state& state,
@@ -30,135 +73,276 @@ std::string replay_for(dns_responder_state& state, const dns_question& question,
               : "";
 }
 
-// Prefers current records, and otherwise the source with more instances.
-std::string last_state(dns_responder_state& state, const dns_question& question,
-                       store_request request) {
-  auto& store = *state.help.store;
-  const auto now = state.help.time->now();
-  bool is_current = true;
+local_use local_use_of(const dns_freshness& freshness) {
+  if (!freshness.allows_current_copy())
+    return local_use::never;
+  return freshness.use_cache ? local_use::always : local_use::if_steady;
+}
+
+store_request for_query(store_request request, const dns_responder_state& state,
+                        const dns_question& question,
+                        const std::string& token) {
+  request.token = token;
+  request.client = question.client;
+  request.max_age = state.help.freshness->saved_age_max();
+  return request;
+}
+
+// -- in an outage -------------------------------------------------------------
+
+// Only a current and complete copy can show that a name does not exist.
+struct saved_response {
+  std::string bytes;
   bool is_sample = false;
+
+  saved_response(std::string response, const dns_copy& from)
+      : bytes(std::move(response)), is_sample(from.is_sample) {
+    if (dns::is_name_error(bytes) && (!from.is_current || is_sample))
+      bytes.clear();
+  }
+  bool is_whole() const { return !bytes.empty() && !is_sample; }
+};
+
+saved_response from_saved_records(dns_responder_state& state,
+                                  const dns_question& question,
+                                  const std::string& token) {
+  dns_copy all{.is_current = true};
   const partial_catalog catalog(state, [&](std::string_view name) {
-    auto service = service_request(std::string(name));
-    service.token = request.token;
-    service.max_age = request.max_age;
-    auto copy = store.fall_back_dns(service, now);
-    is_current = is_current && copy.is_current;
-    is_sample = is_sample || copy.is_sample;
+    auto copy = state.help.store->fall_back_dns(
+        for_query(service_request(std::string(name)), state, question, token),
+        state.help.time->now());
+    all.is_current &= copy.is_current;
+    all.is_sample |= copy.is_sample;
     return copy.content;
   });
   auto rendered = render_from(state, question, catalog).bytes;
-  if (!catalog.is_complete() ||
-      (dns::is_name_error(rendered) && (!is_current || is_sample)))
-    rendered.clear();
-  if (!rendered.empty() && is_current && !is_sample)
-    return rendered;
-  request.about.is_service = false;
-  const auto packet = store.fall_back_dns(request, now);
-  auto replayed = packet.content ? replay_for(state, question, *packet.content,
-                                              packet.first_address.view())
-                                 : "";
-  if (dns::is_name_error(replayed))
-    return packet.is_current ? replayed : "";
-  const bool is_better =
-      !replayed.empty() &&
-      (rendered.empty() || !is_sample || !packet.is_sample ||
-       dns::answer_count(replayed) > dns::answer_count(rendered));
-  return is_better ? replayed : rendered;
+  return {catalog.is_complete() ? std::move(rendered) : "", all};
 }
 
-} // namespace
-
-std::shared_ptr<const dns::service_entries>
-partial_catalog::entries_of(view_content_ptr content) const {
-  last_read_ = std::move(content);
-  auto entries = last_read_ ? last_read_->entries() : nullptr;
-  unserved_ -= entries ? 1 : 0;
-  return entries;
+saved_response from_saved_packet(dns_responder_state& state,
+                                 const dns_question& question,
+                                 const std::string& token) {
+  auto request = store_request_of(*question.packet, *state.rules);
+  if (!request)
+    return {{}, {}};
+  request->about.is_service = false; // or the store would offer its records
+  const auto copy = state.help.store->fall_back_dns(
+      for_query(*std::move(request), state, question, token),
+      state.help.time->now());
+  return {copy.content ? replay_for(state, question, *copy.content,
+                                    copy.first_address.view())
+                       : "",
+          copy};
 }
 
-void finish_stale(const dns_responder_state& state,
-                  const dns_question& question, std::string& response) {
+// A huge service's sample may lack a rare tag, so a whole packet is better.
+std::string last_state(dns_responder_state& state, const dns_question& question,
+                       const std::string& token) {
+  auto records = from_saved_records(state, question, token);
+  if (records.is_whole())
+    return std::move(records.bytes);
+  auto packet = from_saved_packet(state, question, token);
+  return std::move(packet.is_whole() || records.bytes.empty() ? packet.bytes
+                                                              : records.bytes);
+}
+
+// Marks and counts a response that no leader has confirmed. Returns none if its
+// client should ask another nameserver.
+std::string as_stale(const dns_responder_state& state,
+                     const dns_question& question, std::string response) {
   const auto& help = state.help;
-  if (help.store && help.store->level() == agent::service_level::none &&
-      defers_to_other_nameserver(state, question))
-    response.clear();
-  if (response.empty())
-    return;
+  if (response.empty() || (help.store->level() == agent::service_level::none &&
+                           defers_to_other_nameserver(state, question)))
+    return {};
   dns::mark_stale(response, *question.packet, question.via);
   if (help.counters)
     help.counters->count("dns.stale_queries", help.time->now());
+  return response;
 }
 
-local_answer answer_from_store(dns_responder_state& state,
-                               const dns_question& question,
-                               const std::string& token) {
+// These two return the response after a request to a server.
+
+std::string after_success(const dns_responder_state& state,
+                          const dns_question& question, std::string response) {
+  return state.help.store->level() == agent::service_level::stale_reads
+             ? as_stale(state, question, std::move(response))
+             : response;
+}
+
+std::string after_failure(dns_responder_state& state,
+                          const dns_question& question,
+                          const std::string& token, const reply_facts& facts) {
+  return facts.is_outage || state.help.freshness->use_cache
+             ? as_stale(state, question, last_state(state, question, token))
+             : "";
+}
+
+// -- from records -------------------------------------------------------------
+
+dns_need answer_from_records(dns_responder_state& state,
+                             const dns_question& question,
+                             const std::string& token,
+                             const fetched_services& fetched) {
   using kind = dns::outcome::kind;
-  const partial_catalog catalog(
-      state, [&help = state.help, &token](std::string_view name) {
-        return help.store && help.freshness->allows_current_copy()
-                   ? help.store->find_service(token, name, help.time->now())
-                   : nullptr;
-      });
+  const auto& help = state.help;
+  dns_need need;
+  const partial_catalog catalog(state, [&](std::string_view name) {
+    if (auto known = fetched.find(name); known != fetched.end())
+      return known->second;
+    if (!help.store || need.what != service_need::nothing)
+      return view_content_ptr();
+    auto found = help.store->find_service(
+        token, name, local_use_of(*help.freshness), help.time->now());
+    if (!found.records && fetched.size() < fetches_per_query_max)
+      need = {found.need, std::string(name)};
+    return found.records;
+  });
   auto outcome = render_from(state, question, catalog);
   if (outcome.what == kind::drop)
-    return local_answer::given;
-  if (!catalog.is_complete())
-    return local_answer::needs_server;
-  if (outcome.what != kind::reply)
-    return outcome.what == kind::recurse ? local_answer::needs_recursor
-                                         : local_answer::needs_server;
-  if (state.help.measured && catalog.has_served())
-    state.help.measured->count("cache.hit", state.help.time->now());
+    return {};
+  if (need.what != service_need::nothing)
+    return need;
+  if (!catalog.is_complete() ||
+      (outcome.what != kind::reply && outcome.what != kind::recurse))
+    return {service_need::packet};
+  if (outcome.what == kind::recurse) {
+    recurse(state, question);
+    return {};
+  }
+  if (!fetched.empty())
+    outcome.bytes = after_success(state, question, std::move(outcome.bytes));
+  else if (help.measured && catalog.has_served())
+    help.measured->count("cache.hit", help.time->now());
   if (state.rules->has_recursors)
     relay_response(state, question, outcome.bytes);
   else
     question.from->send(std::move(outcome.bytes));
-  return local_answer::given;
+  return {};
 }
 
-void resolve_through_store(dns_responder_ptr self, const dns_question& question,
-                           remote_question query,
-                           std::function<void(const std::string&)> done) {
+void meet_need(dns_responder_ptr self, const dns_question& question,
+               const std::string& token, const dns_need& need,
+               fetched_services fetched);
+
+void fetch_records(dns_responder_ptr self, const dns_question& question,
+                   const std::string& token, const std::string& service,
+                   fetched_services fetched) {
   auto& state = self->state;
-  const auto& freshness = *state.help.freshness;
-  auto stored = store_request_of(query.packet, query.rules);
-  if (!stored)
-    return done({});
-  auto read = std::make_shared<stored_read>(stored_read{*std::move(stored)});
-  read->request.token = query.token;
-  read->request.client = question.client;
-  read->request.max_age = freshness.saved_age_max();
-  if (auto hit =
-          state.help.store->begin(*read, query, freshness.allows_current_copy(),
-                                  state.help.time->now())) {
-    state.has_forwarded = false;
-    return done(replay_for(state, question, *hit));
-  }
-  // The reverse lookup of an outside address must not wait out an outage.
-  if (query.plan.copy == request_plan::copy_state::none &&
-      may_need_recursor(state, question))
-    query.plan.copy = request_plan::copy_state::current;
-  auto on_reply = [&state, question, read,
-                   done = std::move(done)](const remote_packet& reply) {
-    const auto& help = state.help;
-    std::string stale;
-    if (!reply.bytes.empty()) {
-      const auto limit =
-          dns::sample_size(*question.packet, question.via, *state.rules);
-      help.store->complete(*read, reply,
-                           limit > 0 && dns::answer_count(reply.bytes) >= limit,
-                           help.time->now());
-      if (help.store->level() != agent::service_level::stale_reads)
-        return done(reply.bytes);
-      stale = reply.bytes;
-    } else if (reply.facts.is_outage || help.freshness->use_cache) {
-      stale = last_state(state, question, read->request);
-    }
-    finish_stale(state, question, stale);
-    done(stale);
+  const auto& help = state.help;
+  auto lease = acquire_forward(state, question);
+  if (!lease)
+    return send_failure(state, question);
+  auto done = [=, &state, lease = std::move(lease),
+               fetched =
+                   std::move(fetched)](const remote_reply& reply,
+                                       const view_snapshot* found) mutable {
+    if (reply.failure.code != errc::ok)
+      return relay_server_response(
+          state, question, after_failure(state, question, token, reply.facts));
+    // The server answers the query itself if it has not sent all records.
+    fetched[service] = found && found->records() && !is_sample(*found->content)
+                           ? found->content
+                           : nullptr;
+    meet_need(self, question, token,
+              answer_from_records(state, question, token, fetched), fetched);
   };
-  request(self, state.help.servers, at::resolve::value, std::move(query))
-      .then(std::move(on_reply), [](caf::error&) {}); // the node is stopping
+  auto fetch = std::make_shared<store_fetch>(
+      store_fetch{help.store.get(),
+                  help.time,
+                  help.servers,
+                  {for_query(service_request(service), state, question, token)},
+                  std::move(done)});
+  auto rpc = help.store->begin_service(fetch->read, help.time->now());
+  rpc.ticket = state.chance.next() | 1U;
+  fetch_through_store(self, fetch, std::move(rpc));
+}
+
+// -- from packets -------------------------------------------------------------
+
+void on_packet(dns_responder_ptr self, const dns_question& question,
+               const stored_read& read, const dns_need& need,
+               const remote_packet& reply) {
+  auto& state = self->state;
+  auto& store = *state.help.store;
+  const auto& token = read.request.token;
+  const auto now = state.help.time->now();
+  if (reply.bytes.empty())
+    return relay_server_response(
+        state, question, after_failure(state, question, token, reply.facts));
+  if (need.what == service_need::packet) {
+    const auto limit =
+        dns::sample_size(*question.packet, question.via, *state.rules);
+    store.complete(read, reply,
+                   limit > 0 && dns::answer_count(reply.bytes) >= limit, now);
+  } else if (dns::is_settled(reply.bytes) &&
+             !store.confirm_service(read, reply.facts, now)) {
+    return fetch_records(self, question, token, need.service, {});
+  }
+  relay_server_response(state, question,
+                        after_success(state, question, reply.bytes));
+}
+
+void forward_query(dns_responder_ptr self, const dns_question& question,
+                   store_request stored, const dns_need& need) {
+  auto& state = self->state;
+  const auto& help = state.help;
+  auto lease = acquire_forward(state, question);
+  if (!lease)
+    return send_failure(state, question);
+  auto query = forwarded_query(state, question, *state.rules, stored.token);
+  auto read = std::make_shared<stored_read>(stored_read{std::move(stored)});
+  const auto hit = help.store->begin(
+      *read, query, local_use_of(*help.freshness), help.time->now());
+  state.has_forwarded = !hit;
+  if (hit)
+    return relay_server_response(state, question,
+                                 replay_for(state, question, *hit));
+  // The reverse lookup of an outside address must not wait out an outage.
+  if (may_need_recursor(state, question)) {
+    query.rules.has_recursors = false;
+    if (query.plan.copy == request_plan::copy_state::none)
+      query.plan.copy = request_plan::copy_state::current;
+  }
+  request(self, help.servers, at::resolve::value, std::move(query))
+      .then(
+          [=, lease = std::move(lease)](const remote_packet& reply) {
+            on_packet(self, question, *read, need, reply);
+          },
+          [](caf::error&) {}); // the node is stopping
+}
+
+void meet_need(dns_responder_ptr self, const dns_question& question,
+               const std::string& token, const dns_need& need,
+               fetched_services fetched) {
+  auto& state = self->state;
+  if (need.what == service_need::nothing)
+    return;
+  if (!state.help.store)
+    return ask_server(self, state.help.servers, question);
+  auto stored = store_request_of(*question.packet, *state.rules);
+  if (!stored)
+    return send_failure(state, question);
+  // A response confirms only the service that its question names.
+  if (need.what == service_need::records ||
+      (need.what == service_need::confirmation &&
+       need.service != stored->service))
+    fetch_records(self, question, token, need.service, std::move(fetched));
+  else
+    forward_query(self, question,
+                  for_query(*std::move(stored), state, question, token), need);
+}
+
+} // namespace
+
+dns_need answer_from_store(dns_responder_state& state,
+                           const dns_question& question,
+                           const std::string& token) {
+  return answer_from_records(state, question, token, {});
+}
+
+void answer_through_server(dns_responder_ptr self, const dns_question& question,
+                           const std::string& token, const dns_need& need) {
+  meet_need(self, question, token, need, {});
 }
 
 } // namespace praetor::actors

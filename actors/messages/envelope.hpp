@@ -90,6 +90,8 @@ struct request_plan {
   copy_state copy = copy_state::none;
   /// How long a blocking query waits before it takes the copy.
   span wait{};
+  /// It fails this long after a server has first refused it; 0: as any other.
+  span refusal_wait{};
   bool fails_early = false;  // in a long outage, instead of waiting
   bool may_be_stale = false; // a default read, while there is no leader
   /// Without a leader, a server may respond if it has reached this index.

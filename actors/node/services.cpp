@@ -208,7 +208,6 @@ void node_services::spawn_dns(const node_environment& environment) {
   helpers.cluster = core.cluster;
   if (!config().server) {
     helpers.servers = core.cluster;
-    helpers.views = last.views;
     helpers.store = store_;
     helpers.counters = environment.measured;
   }

@@ -193,18 +193,20 @@ http_session_actor member::open_session() {
 }
 
 void member::call_own_api(api_request call, api_callback done) {
-  end_with_node(system_.spawn([this, call = std::move(call),
-                               done = std::move(done)](
-                                  caf::event_based_actor* self) {
-    // The handler owns the connection, which would otherwise cancel the call.
-    auto api = std::make_shared<own_api>();
-    api->call(self, [this] { return open_session(); }, call,
-              [self, done](const http::api_response& response) {
-                done(response);
-                self->quit();
-              });
-    return caf::behavior{[api](at::stop) {}};
-  }));
+  end_with_node(
+      system_.spawn([this, call = std::move(call),
+                     done = std::move(done)](caf::event_based_actor* self) {
+        // The handler owns the connection, which would otherwise cancel the
+        // call.
+        auto api = std::make_shared<own_api>();
+        api->call(
+            self, [this] { return open_session(); }, call,
+            [self, done](const http::api_response& response) {
+              done(response);
+              self->quit();
+            });
+        return caf::behavior{[api](at::stop) {}};
+      }));
 }
 
 void member::reload(agent_config config) {

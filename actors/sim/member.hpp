@@ -7,11 +7,11 @@
 
 #include "actors/agent/agent.hpp"
 #include "actors/gossip/prober.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/server/server.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/sim/faults/injected_faults.hpp"
 #include "actors/sim/node_clock.hpp"
-#include "actors/runtime/api_client.hpp"
 
 namespace praetor::actors {
 class node_services;

@@ -97,6 +97,25 @@ def after_deploy(binary, home):
     equal(len(client.get("/v1/catalog/service/web?stale")), 3)
 
 
+@test("the first DNS query saves a whole service, and needs no second request")
+def first_query(binary, home):
+    server = start_server(binary, home)
+    client = start_client(binary, home, server, telemetry=METRICS)
+    add_instances(server, "web", range(10))
+    add_instances(server, "huge", range(600))
+    server.put("/v1/catalog/register", {
+        "Node": "db1", "Address": ADDRESS, "Service": {
+            "ID": "boss", "Service": "huge", "Tags": ["rare"]}})
+    equal(addresses(client, "rare.huge"), {ADDRESS})
+    equal(client.dns("absent.service.consul").rcode, NXDOMAIN)
+    equal(len(addresses(client, "web")), 3)
+    server.kill()
+    equal(len(addresses(client, "web", 200)), 10)
+    equal(len(addresses(client, "odd.web", 100)), 5)
+    equal(addresses(client, "rare.huge"), {ADDRESS})
+    equal(counter(client, "cache_refresh"), 0)
+
+
 @test("the service behind an alias is kept current too")
 def alias(binary, home):
     server = start_server(binary, home)
@@ -106,9 +125,8 @@ def alias(binary, home):
         "Node": "db1", "Address": ADDRESS,
         "Service": {"Service": "www", "Address": "web.service.consul"}})
     equal(addresses(client, "www"), {"127.8.0.1"})
-    until_refreshed(client, 2)
     add_instances(server, "web", [0], network=7)
-    until_refreshed(client, 3)
+    until_refreshed(client, 1)
     server.kill()
     for name in "www", "web":
         equal(addresses(client, name), {"127.7.0.1"})

@@ -210,7 +210,7 @@ def no_way_back(binary, home, released):
     away.binary = released
     away.launch().until_log("agent running!")
     until("a write", lambda: other.http("PUT", "/v1/kv/a", "1").status == 200)
-    until_doctor_says(other, away.address)
+    until_doctor_says(other, "older release: s0")
     check(has_no_leader(away), "it follows a log that it cannot read")
     away.binary = binary
     away.restart()

@@ -56,7 +56,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   for (const auto* kind : {"d", "h", "h/v1/health/service/web?"})
     (void)store_request_for(kind + input, {});
   (void)dns::has_answers_of(input, input, false);
-  (void)dns::aliased_services(input, {});
   prng chance{1};
   for (auto type : {dns::type::a, dns::type::srv})
     (void)dns::replay(dns::make_address_query("db.service.consul", type),

@@ -1,7 +1,6 @@
 // Any bytes as a server's reply to the fetch of a view: as a patch, a delta, or
 // JSON for DNS. The two halves of the input must also survive a round trip.
 
-#include "http/records/catalog/decode_instances.hpp"
 #include "http/records/render_records.hpp"
 #include "protocol/base/byte_delta.hpp"
 #include "storage/state/views/record_patch.hpp"
@@ -12,7 +11,6 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   std::string_view input(reinterpret_cast<const char*>(data), size);
-  (void)praetor::http::read_dns_entries(input);
   (void)praetor::apply_delta(input, input);
   praetor::storage::record_pool pool;
   if (auto records = pool.apply(nullptr, input)) {

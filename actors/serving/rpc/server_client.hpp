@@ -23,8 +23,6 @@ inline constexpr int lost_write_round_trips = 16;
 
 /// The pause between further attempts of a read that all servers have refused.
 inline constexpr span refused_read_pause = std::chrono::milliseconds(250);
-/// A refused DNS query fails after this time, before its resolver gives up.
-inline constexpr span refused_dns_wait = std::chrono::seconds(2);
 
 /// A request that has a saved answer makes the agent check its servers after
 /// this time, and gets that answer unless one of them has a leader.

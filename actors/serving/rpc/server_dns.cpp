@@ -26,10 +26,8 @@ void send_question(server_client_ptr self,
     const bool was_refused = is_refused(reply);
     unseal(reply);
     if (was_refused ||
-        !accept_facts(self, *job, query.question.token, reply.facts)) {
-      job->until = std::min(job->until, now + refused_dns_wait);
+        !accept_facts(self, *job, query.question.token, reply.facts))
       return hold_refused(self, job, no_leader());
-    }
     if (reply.bytes.empty())
       return job->give_up(no_reachable_server({}));
     if (self->state.store && dns::is_settled(reply.bytes))
@@ -50,6 +48,7 @@ forward_question(server_client_ptr self, remote_question&& question) {
   auto& query = *owner;
   auto job = std::make_shared<server_client_state::job>();
   job->plan = query.question.plan;
+  job->plan.refusal_wait = refused_dns_wait;
   begin_job(
       self, true,
       [=](const server_client_state::job_ptr& sent) {

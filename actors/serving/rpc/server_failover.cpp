@@ -177,6 +177,8 @@ void hold(server_client_ptr self, const server_client_state::job_ptr& one,
 void hold_refused(server_client_ptr self,
                   const server_client_state::job_ptr& refused, error why) {
   auto& state = self->state;
+  if (const auto wait = refused->plan.refusal_wait; wait > span{})
+    refused->until = std::min(refused->until, state.time->now() + wait);
   if (refused->requires_current) {
     ++refused->stale_refusals;
     if (refused->plan.sent_for >= request_plan::purpose::poll)

@@ -12,6 +12,7 @@
 
 #include "actors/config/outage_settings.hpp"
 #include "actors/serving/store/copy_table.hpp"
+#include "actors/serving/store/service_need.hpp"
 #include "protocol/agent/cluster_choice.hpp"
 #include "protocol/agent/server_selector.hpp"
 #include "protocol/notices/follower.hpp"
@@ -23,6 +24,12 @@ namespace praetor::actors {
 /// A copy is in steady use after so many reads without a longer pause.
 inline constexpr std::uint8_t steady_reads_min = 6;
 inline constexpr span steady_pause_max = std::chrono::seconds(30);
+
+/// A refused DNS query fails after this time, before its resolver gives up.
+inline constexpr span refused_dns_wait = std::chrono::seconds(2);
+
+/// Which current copies may answer a DNS query in place of a server.
+enum class local_use : std::uint8_t { never, if_steady, always };
 
 struct store_settings {
   outage_settings outage = {};
@@ -73,6 +80,11 @@ struct dns_copy {
   ip_address first_address = {}; // see `stored_copy::first_addresses`
 };
 
+struct found_service {
+  service_need need = service_need::nothing;
+  view_content_ptr records = {}; // if it needs nothing
+};
+
 /// What the file lacks, in ascending order of importance.
 enum class unsaved_change : std::uint8_t { none, age, content };
 
@@ -90,10 +102,11 @@ public:
                                      instant now);
   /// The same for a DNS query. The content has a packet as its body.
   view_content_ptr begin(stored_read& read, remote_question& query,
-                         bool may_answer_here, instant now);
-  /// The records of a service if no server is needed, or null.
-  view_content_ptr find_service(const std::string& token, std::string_view name,
-                                instant now);
+                         local_use use, instant now);
+  found_service find_service(const std::string& token, std::string_view name,
+                             local_use use, instant now);
+  /// Returns the request for the records that `find_service` has lacked.
+  remote_request begin_service(stored_read& read, instant now);
   /// After a failure with `is_outage`. Its source states the age.
   std::optional<view_snapshot> fall_back(const stored_read& read, instant now);
   dns_copy fall_back_dns(const store_request& request, instant now);
@@ -106,6 +119,10 @@ public:
   /// `is_sample`: the service may have further instances.
   void complete(const stored_read& read, const remote_packet& reply,
                 bool is_sample, instant now);
+  /// For the reply to a query that needed a `confirmation`. Returns false if
+  /// the service's copy lacks a change that the reply has.
+  bool confirm_service(const stored_read& query, const reply_facts& facts,
+                       instant now);
   /// For every reply, before its client gets it. Returns false if its server
   /// has earlier permissions of the token than the agent has seen.
   bool note_reply(const std::string& token, const reply_facts& facts,
@@ -199,6 +216,8 @@ private:
   const token_handle& token_for(const std::string& secret);
   void start(stored_read& read, instant now);
   void count_read(stored_copy& copy, instant now);
+  stored_copy* service_copy(const token_state& token, std::string_view name);
+  bool answers_dns(stored_copy& copy, local_use use, instant now);
   static bool is_steady(const stored_copy& copy, instant now);
   bool is_covered(const stored_copy& copy) const;
   bool is_covered(const token_state& token) const;
@@ -214,16 +233,16 @@ private:
                          instant now);
   modify_index subject_index(const store_request& request);
   request_plan plan_for(const stored_read& read, instant now);
+  remote_request fetch_for(const store_request& request) const;
   void add_base(stored_read& read, stored_copy& copy, remote_request& rpc);
+  void allow_sample(remote_request& rpc) const;
 
   // store_updates.cpp
   stored_copy* put(const stored_read& read, view_snapshot& fetched,
                    const reply_facts& facts, instant now);
   void set_content(stored_copy& copy, const store_request& request,
                    const view_content_ptr& content);
-  stored_copy* want_service(const stored_read& read, const std::string& name,
-                            instant now);
-  void drop_packets(const stored_copy& service);
+  void want_spare(const stored_read& read, instant now);
   void show(stored_copy& shown, modify_index index, instant now);
   void end_refresh(const stored_read& read, bool has_succeeded, instant now);
   void note_change(const stored_copy& copy, unsaved_change change);
@@ -238,7 +257,7 @@ private:
   std::optional<refresh_need> need_of(const stored_copy& copy,
                                       instant now) const;
   void review(stored_copy& copy, instant now);
-  void review_all(instant now);
+  void review_token(token_state& token, instant now);
   void unschedule(stored_copy& copy);
   void settle(stored_copy& copy);
   void on_notice(notices::topic id, modify_index index, instant now);
@@ -298,7 +317,8 @@ private:
   std::size_t running_refreshes_ = 0;
   instant paced_until_ = instant::min();
   std::size_t agents_ = 1;
-  bool must_review_ = false;
+  bool must_review_ = false;        // all copies
+  bool must_review_tokens_ = false; // a notice has named one, or the rules
   std::function<void()> wake_;
   instant wake_at_ = instant::max();
 

@@ -53,6 +53,7 @@ stored_copy& copy_table::find_or_add(const token_handle& token,
     return copy;
   copy.full_key = item->first;
   copy.token = token;
+  copy.in_token = token->copies.insert(token->copies.end(), &copy);
   copy.about = request.about;
   if (copy.about.topic != notices::topic::none) {
     copy.topic = &topics_[copy.about.topic];
@@ -138,6 +139,7 @@ void copy_table::erase(stored_copy& copy) {
   discharge(copy);
   charged_.erase(&copy);
   records_.replace(copy.records(), nullptr);
+  copy.token->copies.erase(copy.in_token);
   if (copy.topic) {
     std::erase(copy.topic->copies, &copy);
     if (copy.topic->copies.empty())

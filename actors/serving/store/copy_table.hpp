@@ -10,8 +10,6 @@
 
 namespace praetor::actors {
 
-struct stored_copy;
-
 struct topic_copies {
   std::vector<stored_copy*> copies;
   /// The newest change of the topic that a client has been shown.
@@ -72,11 +70,12 @@ struct stored_copy {
   modify_index watched_through = 0;    // see `answer_store::watched_through`
   bool watch_needs_leader = false;
 
-  /// With `weighted_order`, the first address of recent DNS responses. They
-  /// stand in for the weights, which address records lack.
+  /// With `weighted_order`, the first address of a packet's recent versions.
+  /// They stand in for the weights, which address records lack.
   std::vector<ip_address> first_addresses;
 
   // -- only for `copy_table`
+  std::list<stored_copy*>::iterator in_token;
   client_id share{};
   std::uint32_t views = 0; // whose budget pays for it
 

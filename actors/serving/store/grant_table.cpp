@@ -31,7 +31,8 @@ const token_handle& grant_table::with_secret(const std::string& secret) {
   if (bytes_ >= sweep_bytes_)
     remove_unused();
   const auto& token = with_digest(token_digest(node_id_, secret));
-  has_news_ = has_news_ || token.use_count() > 1;
+  if (token.use_count() > 1)
+    has_news_ = token->has_news = true;
   token->is_anonymous = secret.empty();
   token->topic = notices::token_topic(
       secret.empty() ? model::anonymous_secret : std::string_view(secret));
@@ -71,7 +72,7 @@ std::uint64_t grant_table::note(token_state& token, const reply_facts& facts,
   if (token.rights != grant.rights &&
       (token.rights || grant.rights == token_grant::revoked)) {
     ++token.generation;
-    has_news_ = true;
+    has_news_ = token.has_news = true;
   }
   token.rights = grant.rights;
   token.valid_until =
@@ -87,7 +88,7 @@ void grant_table::doubt(token_state& token, const token_grant& grant) {
   if (token.rights.value_or(grant.rights) == grant.rights)
     return;
   ++token.generation;
-  has_news_ = true;
+  has_news_ = token.has_news = true;
 }
 
 bool grant_table::may_serve(const token_state& token, const copy_rights& copy,
@@ -107,6 +108,11 @@ bool grant_table::is_recent(const token_state& token, instant now) const {
          (!token.has_acls() ||
           now - token.confirmed_at <=
               std::max<span>(token_ttl_, std::chrono::seconds(1)));
+}
+
+void grant_table::each(const std::function<void(token_state&)>& visit) const {
+  for (const auto& [digest, token] : by_digest_)
+    visit(*token);
 }
 
 void grant_table::forget_indexes() {

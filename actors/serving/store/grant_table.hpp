@@ -6,6 +6,8 @@
 #include "actors/messages/envelope.hpp"
 #include "protocol/notices/messages.hpp"
 
+#include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <unordered_map>
@@ -24,6 +26,8 @@ struct copy_rights {
   bool is_open = false; // ACLs are disabled
 };
 
+struct stored_copy;
+
 struct token_state {
   /// It is short enough not to be allocated.
   static constexpr std::size_t digest_bytes = 15;
@@ -39,6 +43,11 @@ struct token_state {
   instant confirmed_at{};
   modify_index through = 0; // `rights` has all changes up to this log index
   std::uint64_t serial = 0; // of the reply that has stated them
+  /// Until then, notices have shown that it had not changed.
+  instant covered_until{};
+  /// It has got other permissions, or its secret has become known.
+  bool has_news = false;
+  std::list<stored_copy*> copies = {}; // `copy_table` maintains it
 
   bool has_acls() const { return rights != token_grant::no_acls; }
 };
@@ -68,7 +77,9 @@ public:
   /// Whether a copy may answer in place of a server that would check the token.
   bool is_recent(const token_state& token, instant now) const;
 
-  /// A token has got other permissions, or its secret has become known.
+  void each(const std::function<void(token_state&)>& visit) const;
+
+  /// Of any token.
   bool has_news() const { return has_news_; }
   bool take_news() { return std::exchange(has_news_, false); }
   /// The topics of the tokens that were removed.

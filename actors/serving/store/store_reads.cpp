@@ -4,6 +4,7 @@
 
 #include "actors/serving/store/service_forms.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "http/read_action.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/errors.hpp"
 #include "storage/state/views/instance_sample.hpp"
@@ -116,8 +117,9 @@ modify_index answer_store::watched_through(const stored_copy& copy) const {
 
 instant answer_store::known_at(const stored_copy& copy) const {
   auto time = copy.confirmed_at;
-  if (is_covered(copy) && is_covered(*copy.token) && !copy.is_unverified)
-    time = std::max(time, notices_confirmed_);
+  if (is_covered(copy) && !copy.is_unverified)
+    time = std::max(time, is_covered(*copy.token) ? notices_confirmed_
+                                                  : copy.token->covered_until);
   if (copy.watch != 0 &&
       watches_confirmed_ > copy.watched_at + watch_report_time)
     time = std::max(time, watches_confirmed_);
@@ -167,19 +169,64 @@ bool answer_store::may_answer(stored_copy& copy, instant now) {
   return copy.content != nullptr;
 }
 
-view_content_ptr answer_store::find_service(const std::string& token,
-                                            std::string_view name,
-                                            instant now) {
+bool answer_store::answers_dns(stored_copy& copy, local_use use, instant now) {
+  count_read(copy, now);
+  if (use == local_use::always)
+    copy.recent_reads = steady_reads_min;
+  return use != local_use::never && may_answer(copy, now);
+}
+
+stored_copy* answer_store::service_copy(const token_state& token,
+                                        std::string_view name) {
   std::string key(1, static_cast<char>(copy_kind::service));
-  key += name;
+  return copies_.find(token, key.append(name));
+}
+
+found_service answer_store::find_service(const std::string& token,
+                                         std::string_view name, local_use use,
+                                         instant now) {
   const std::scoped_lock lock(mutex_);
-  auto* copy = copies_.find(*token_for(token), key);
-  if (copy == nullptr)
-    return nullptr;
-  count_read(*copy, now);
-  auto content = may_answer(*copy, now) ? copy->content : nullptr;
+  auto* copy = service_copy(*token_for(token), name);
+  found_service found{service_need::confirmation};
+  if (copy && answers_dns(*copy, use, now))
+    found = {service_need::nothing, copy->content};
+  // During a live migration, a server sends neither notices nor records.
+  else if (!notices_.is_supported() || (copy && copy->is_sample))
+    found.need = service_need::packet;
+  // Only rendering tells which other names an alias leads to.
+  else if (!copy || !copy->content || copy->is_outdated || copy->has_aliases)
+    found.need = service_need::records;
   copies_.trim();
-  return content;
+  return found;
+}
+
+remote_request answer_store::fetch_for(const store_request& request) const {
+  auto rpc = http_request_for(request.key);
+  rpc.node = dns_.node_name;
+  if (dns_.translate_wan_addrs) {
+    rpc.shows_wan_addresses = rpc.target.find("?dc=") != std::string::npos ||
+                              rpc.target.find("&dc=") != std::string::npos;
+    rpc.headers.push_back({http::lan_datacenter_header, dns_.datacenter});
+  }
+  rpc.target += "stale";
+  if (!request.token.empty())
+    rpc.headers.push_back({"X-Consul-Token", request.token});
+  return rpc;
+}
+
+remote_request answer_store::begin_service(stored_read& read, instant now) {
+  const std::scoped_lock lock(mutex_);
+  start(read, now);
+  auto rpc = fetch_for(read.request);
+  rpc.plan = plan_for(read, now);
+  rpc.plan.refusal_wait = refused_dns_wait;
+  if (auto* copy = copies_.find(*read.token, read.request.key)) {
+    add_base(read, *copy, rpc);
+  } else {
+    add_base_headers(read.base, rpc);
+    allow_sample(rpc);
+  }
+  return rpc;
 }
 
 std::optional<view_snapshot>
@@ -208,14 +255,13 @@ answer_store::begin(stored_read& read, remote_request& rpc, instant now) {
 }
 
 view_content_ptr answer_store::begin(stored_read& read, remote_question& query,
-                                     bool may_answer_here, instant now) {
+                                     local_use use, instant now) {
   const std::scoped_lock lock(mutex_);
   start(read, now);
   if (auto* copy = copies_.find(*read.token, read.request.key)) {
-    count_read(*copy, now);
     // Whether a name exists also depends on the names below it.
-    if (may_answer_here && !copy->is_negative && !copy->has_aliases &&
-        may_answer(*copy, now))
+    const bool is_exact = !copy->is_negative && !copy->has_aliases;
+    if (answers_dns(*copy, is_exact ? use : local_use::never, now))
       return copy->content;
   }
   query.plan = plan_for(read, now);
@@ -255,9 +301,13 @@ void answer_store::add_base(stored_read& read, stored_copy& copy,
     read.base.misfits = std::max(read.base.misfits, 1);
   add_base_headers(read.base, rpc);
   if (is_service)
-    rpc.headers.push_back(
-        {view_protocol::sample_header,
-         std::to_string(1 + (settings_.seed % view_protocol::samples_max))});
+    allow_sample(rpc);
+}
+
+void answer_store::allow_sample(remote_request& rpc) const {
+  rpc.headers.push_back(
+      {view_protocol::sample_header,
+       std::to_string(1 + (settings_.seed % view_protocol::samples_max))});
 }
 
 // -- answers in an outage -----------------------------------------------------

@@ -3,7 +3,6 @@
 #include "actors/serving/store/answer_store.hpp"
 
 #include "actors/serving/store/service_forms.hpp"
-#include "actors/serving/views/view_protocol.hpp"
 #include "dns/recursion.hpp"
 #include "dns/replay.hpp"
 #include "http/replies.hpp"
@@ -144,9 +143,7 @@ void answer_store::set_content(stored_copy& copy, const store_request& request,
   }
   if (copy.kind() == copy_kind::service) {
     copy.has_aliases = has_host_names(*response.records);
-    copy.is_sample =
-        std::ranges::count(response.headers, view_protocol::sampled_header,
-                           &http::header::name) > 0;
+    copy.is_sample = is_sample(*content);
   }
   // Renewing a key's TTL changes its response, but is not announced.
   if (copy.about.has_key_values)
@@ -218,8 +215,9 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   if (!read.is_refresh) {
     if (copy.recent_reads == 0 || request.index > 0)
       copy.read_at = now;
+    copy.is_spare = false;
     copy.is_wanted =
-        copy.is_wanted ||
+        copy.is_wanted || request.kind() == copy_kind::service ||
         (!request.is_internal &&
          std::max(request.max_age, accepted_age(request)) >= span{});
     show(copy, changed_at, now);
@@ -228,40 +226,25 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   return &copy;
 }
 
-// Only a server that states `read_from` limits the records of a huge service.
-stored_copy* answer_store::want_service(const stored_read& read,
-                                        const std::string& name, instant now) {
-  const bool is_spare = read.request.kind() == copy_kind::http;
-  auto* copy =
-      copies_.find(*read.token, static_cast<char>(copy_kind::service) + name);
+// In an outage, a service's records answer requests that the host has not made
+// before.
+void answer_store::want_spare(const stored_read& read, instant now) {
+  const auto& name = read.request.service;
+  auto* copy = service_copy(*read.token, name);
   if (copy == nullptr) {
     if (read.token->rights == token_grant::revoked ||
-        (is_spare &&
-         (copies_.is_nearly_full() || !settings_.outage.serve_stale)))
-      return nullptr;
+        copies_.is_nearly_full() || !settings_.outage.serve_stale)
+      return;
     copy = &copies_.find_or_add(read.token, service_request(name));
-    copy->is_wanted = copy->is_negative = true;
-    copy->is_spare = is_spare;
+    copy->is_wanted = copy->is_negative = copy->is_spare = true;
     copy->read_at = now;
     copies_.set_content(*copy, nullptr, share_of(*copy, read.request.client));
   } else if (now - copy->read_at > steady_pause_max) {
     count_read(*copy, now);
-  } else if (is_spare) {
-    return copy;
-  }
-  copy->is_spare = copy->is_spare && is_spare;
-  review(*copy, now);
-  return copy;
-}
-
-// The records answer every query that these responses did.
-void answer_store::drop_packets(const stored_copy& service) {
-  if (!service.content || service.is_sample || service.has_aliases ||
-      is_behind(service))
+  } else {
     return;
-  for (auto* other : std::vector(service.topic->copies))
-    if (other->kind() == copy_kind::dns && other->token == service.token)
-      copies_.erase(*other);
+  }
+  review(*copy, now);
 }
 
 void answer_store::end_refresh(const stored_read& read, bool has_succeeded,
@@ -273,8 +256,6 @@ void answer_store::end_refresh(const stored_read& read, bool has_succeeded,
   if (copy == nullptr)
     return;
   copy->is_refreshing = false;
-  if (has_succeeded && copy->kind() == copy_kind::service)
-    drop_packets(*copy);
   // The next patch of a copy that keeps changing needs its records.
   const bool is_busy =
       read.sent_at < copy->refreshed_at + std::chrono::seconds(1);
@@ -314,8 +295,12 @@ std::optional<view_snapshot> answer_store::complete(const stored_read& read,
     // Other tokens may already have its compressed form.
     fetched->content = copy->content ? copy->content : fetched->content;
     review(*copy, now);
-    if (copy->about.is_service && reply.facts.read_from > 0)
-      want_service(read, read.request.service, now);
+    // Only a server that states `read_from` limits a huge service's records.
+    if (copy->about.is_service && copy->kind() == copy_kind::http &&
+        reply.facts.read_from > 0)
+      want_spare(read, now);
+    if (copy->kind() == copy_kind::service && !is_steady(*copy, now))
+      copies_.pack(*copy);
   }
   if (may_be_shared && reply.facts.serial > 0) {
     last_reply_.serial = reply.facts.serial;
@@ -334,21 +319,6 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
   const auto& facts = reply.facts;
   auto* copy = copies_.find(*read.token, read.request.key);
   bool is_needed = dns::is_settled(reply.bytes) && (copy || !read.is_refresh);
-  if (is_needed && !read.is_refresh && read.request.about.is_service &&
-      facts.changed_at > 0)
-    if (auto* service = want_service(read, read.request.service, now)) {
-      show(*service, facts.changed_at, now);
-      is_needed = !service->content || service->is_sample ||
-                  service->has_aliases || is_behind(*service) ||
-                  service->rights.generation != read.token->generation;
-      // The server has confirmed the records.
-      if (!is_needed && !outage_start_) {
-        service->through = std::max(service->through, facts.read_from);
-        service->confirmed_at = std::max(service->confirmed_at, read.sent_at);
-        service->is_outdated = false;
-        review(*service, now);
-      }
-    }
   const bool has_whole = copy && copy->content && !copy->is_sample;
   const bool is_known = is_needed && copy && copy->content &&
                         dns::has_answers_of(text_of(*copy->content->response()),
@@ -372,21 +342,31 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
       review(*copy, now);
     }
   }
-  // A client's change would end a response, but not the service's records.
-  if (read.is_first && copy && copy->about.is_service && facts.read_from > 0)
-    want_service(read, read.request.service, now);
-  if (copy && copy->has_aliases && facts.read_from > 0)
-    for (const auto& name : dns::aliased_services(reply.bytes, dns_)) {
-      want_service(read, name, now);
-      // The server states only when the alias itself has changed.
-      if (!read.is_refresh)
-        shown_ = std::max(shown_, facts.state_index.value_or(0));
-    }
+  // The server states only when the name itself has changed.
+  if (copy && copy->has_aliases && !read.is_refresh)
+    shown_ = std::max(shown_, facts.state_index.value_or(0));
   if (copy && dns_.weighted_order && note_first_address(*copy, reply.bytes))
     copies_.set_content(*copy, copy->content, copy->share); // to charge it
   if (read.is_refresh)
     end_refresh(read, is_needed && copy && facts.state_index, now);
   copies_.trim();
+}
+
+bool answer_store::confirm_service(const stored_read& query,
+                                   const reply_facts& facts, instant now) {
+  const std::scoped_lock lock(mutex_);
+  auto* copy = service_copy(*query.token, query.request.service);
+  if (copy == nullptr || !copy->content || facts.changed_at == 0 ||
+      facts.changed_at > known_through(*copy) ||
+      copy->rights.generation != query.token->generation)
+    return false;
+  copy->is_spare = false;
+  copy->through = std::max(copy->through, facts.read_from);
+  if (!outage_start_)
+    copy->confirmed_at = std::max(copy->confirmed_at, query.sent_at);
+  show(*copy, facts.changed_at, now);
+  review(*copy, now);
+  return true;
 }
 
 void answer_store::pass_token_news(instant now) {

@@ -3,7 +3,6 @@
 #include "actors/serving/store/answer_store.hpp"
 
 #include "dns/replay.hpp"
-#include "http/read_action.hpp"
 
 namespace praetor::actors {
 
@@ -203,27 +202,30 @@ void answer_store::review(stored_copy& copy, instant now) {
     wake_by(copy.is_urgent ? due : std::max(due, paced_until_));
 }
 
-// Any reply states its token's permissions, so one copy is read for each token
-// that may have changed.
-void answer_store::review_all(instant now) {
-  std::set<const token_state*> checked;
-  copies_.each([&](stored_copy& copy) {
-    const auto& token = *copy.token;
-    if (token.has_acls() && copy.is_wanted && copy.watch == 0 &&
-        !copy.is_refreshing && is_kept_current(copy, now) &&
-        (notices_.outdates(token.topic, token.through) ||
-         notices_.outdates(notices::rules_topic(), token.through)) &&
-        checked.insert(&token).second)
-      copy.is_unverified = true;
-    review(copy, now);
-  });
+// Any reply states its token's permissions, so only one copy is read for a
+// token that may have changed.
+void answer_store::review_token(token_state& token, instant now) {
+  if (std::exchange(token.has_news, false))
+    for (auto* copy : token.copies)
+      review(*copy, now);
+  if (!token.has_acls() ||
+      !(notices_.outdates(token.topic, token.through) ||
+        notices_.outdates(notices::rules_topic(), token.through)))
+    return;
+  for (auto* copy : token.copies)
+    if (copy->is_wanted && copy->watch == 0 && !copy->is_refreshing &&
+        is_kept_current(*copy, now)) {
+      settle(*copy);
+      copy->is_unverified = true;
+      return review(*copy, now);
+    }
 }
 
 void answer_store::on_notice(notices::topic id, modify_index index,
                              instant now) {
   auto* topic = copies_.find(id);
   if (topic == nullptr) { // of a token or the rules
-    must_review_ = true;
+    must_review_tokens_ = true;
     return;
   }
   bool is_news = false;
@@ -255,8 +257,11 @@ void answer_store::on_report(const notices::poll& sent,
   } else {
     for (auto [id, index] : response->changed)
       on_notice(id, index, now);
-    if (must_review_)
-      copies_.each([&](stored_copy& copy) { settle(copy); });
+    if (must_review_tokens_)
+      grants_.each([&](token_state& token) {
+        if (is_covered(token))
+          token.covered_until = notices_confirmed_;
+      });
     notices_.on_report(sent, *response);
     for (auto [id, index] : response->changed)
       if (const auto* topic = copies_.find(id))
@@ -374,16 +379,7 @@ void answer_store::add_refresh(stored_copy& copy, store_work& work,
     work.queries.emplace_back(std::move(read), std::move(query));
     return;
   }
-  auto rpc = http_request_for(copy.key());
-  rpc.node = dns_.node_name;
-  if (dns_.translate_wan_addrs) {
-    rpc.shows_wan_addresses = rpc.target.find("?dc=") != std::string::npos ||
-                              rpc.target.find("&dc=") != std::string::npos;
-    rpc.headers.push_back({http::lan_datacenter_header, dns_.datacenter});
-  }
-  rpc.target += "stale";
-  if (!secret.empty())
-    rpc.headers.push_back({"X-Consul-Token", secret});
+  auto rpc = fetch_for(read.request);
   rpc.plan = plan;
   if (!copy.token->secret) {
     rpc.plan.hashed = hashed_token_for(copy, now);
@@ -443,9 +439,11 @@ store_work answer_store::take_work(std::size_t agents, instant now) {
   wake_at_ = instant::min();
   agents_ = agents;
   store_work work;
-  const bool has_news = grants_.take_news();
-  if (std::exchange(must_review_, false) || has_news)
-    review_all(now);
+  must_review_tokens_ |= grants_.take_news() || must_review_;
+  if (std::exchange(must_review_tokens_, false))
+    grants_.each([&](token_state& token) { review_token(token, now); });
+  if (std::exchange(must_review_, false))
+    copies_.each([&](stored_copy& copy) { review(copy, now); });
   pack_idle(work, now);
   if (!outage_start_) {
     take_refreshes(work, now);

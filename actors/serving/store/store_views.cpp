@@ -48,7 +48,7 @@ answer_store::complete_fetch(const stored_read* read, const remote_reply& reply,
   const auto& request = read->request;
   if (request.about.is_service && !request.is_internal &&
       reply.facts.read_from > 0 && request.key != health_key(request.service))
-    want_service(*read, request.service, now);
+    want_spare(*read, now);
   copies_.trim();
   return fetched;
 }

@@ -98,10 +98,10 @@ std::size_t agent_view::bytes() const {
                3 * (query_.request.target.size() + query_.request.body.size());
   if (snapshot_.content)
     if (auto& body = snapshot_.content->response()->body)
-      total += body->capacity() * (query_.is_for_dns ? 3 : 1);
+      total += body->capacity();
   constexpr std::size_t leaf_bytes = 128;
   if (auto list = records())
-    total += list->size() * leaf_bytes * (query_.is_for_dns ? 2 : 1);
+    total += list->size() * leaf_bytes;
   return total;
 }
 

@@ -6,7 +6,6 @@
 #include "actors/transport/envelope_codec.hpp"
 #include "http/json/base64.hpp"
 #include "http/options.hpp"
-#include "http/records/catalog/decode_instances.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/byte_delta.hpp"
 #include "protocol/base/duration.hpp"
@@ -130,16 +129,10 @@ void view_content::compress() const {
   std::call_once(compressed_, [this] { response_->compressed(); });
 }
 
-std::shared_ptr<const dns::service_entries> view_content::entries() const {
-  if (instances_)
-    return instances_->entries_of(response_->records);
-  std::call_once(decoded_, [this] {
-    if (response_->status != 200)
-      return;
-    if (auto decoded = http::read_dns_entries(body_text(response_.get())))
-      entries_ = std::make_shared<dns::service_entries>(*std::move(decoded));
-  });
-  return entries_;
+bool is_sample(const view_content& service) {
+  return std::ranges::count(service.response()->headers,
+                            view_protocol::sampled_header,
+                            &http::header::name) > 0;
 }
 
 // After one misfit the agent lists its records, and after two it starts over.

@@ -26,8 +26,10 @@ public:
   /// Must precede any use of `response()->compressed()`, whose first call is
   /// not thread-safe.
   void compress() const;
-  /// The instances for DNS; null if a body cannot be decoded.
-  std::shared_ptr<const dns::service_entries> entries() const;
+  /// The instances for DNS; null without records.
+  std::shared_ptr<const dns::service_entries> entries() const {
+    return instances_ ? instances_->entries_of(response_->records) : nullptr;
+  }
   /// For the last result of `entries`; see `dns::catalogue_view::reach`.
   std::optional<model::proximity> reach(const model::instance_subset& subset,
                                         const dns::settings& rules) const {
@@ -40,11 +42,12 @@ private:
   std::uint64_t tag_;
   std::shared_ptr<instance_array> instances_; // of the records
   mutable std::once_flag compressed_;
-  mutable std::once_flag decoded_;
-  mutable std::shared_ptr<const dns::service_entries> entries_;
 };
 
 using view_content_ptr = std::shared_ptr<const view_content>;
+
+/// Whether it has only some of the instances of a huge service.
+bool is_sample(const view_content& service);
 
 /// A server's reply to a fetch.
 struct view_snapshot {

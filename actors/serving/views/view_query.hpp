@@ -24,9 +24,8 @@ struct view_query {
   http::cache_limits limits;
   modify_index index = 0; // wait for a higher one; 0: do not wait
   span wait{};
-  std::string wait_text;   // as the client wrote it
-  std::string datacenter;  // empty: the local one
-  bool is_for_dns = false; // the body is also stored as records
+  std::string wait_text;  // as the client wrote it
+  std::string datacenter; // empty: the local one
   bool is_for_proxy = false;
   bool allows_stale = false;
   /// Filled in only after a cache miss; see `fetch_target`.

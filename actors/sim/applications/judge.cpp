@@ -74,30 +74,7 @@ instant judge::admitted_time(const sent_lookup& request,
                   : request.sent;
 }
 
-// If contact ends just after a change of the data or the permissions, or just
-// after the first query since then, three addresses from a response without
-// EDNS may be all that a host knows of the new state. An agent refreshes
-// nothing while there is no leader, and a crash can bring back a saved sample.
-void judge::admit_sample(lookup& query, const picture& content) {
-  constexpr span refresh_time = 1s;
-  const auto& past = site_.past;
-  const auto contact_end =
-      site_.cluster.leader() ? site_.now() : past.last_commit_time();
-  auto has_changed = [&](const auto& history) {
-    return history.at(contact_end - refresh_time) + 1 < history.size();
-  };
-  auto& memory = dns_[{query.host, query.target()}];
-  auto right = right_answer(query, past.data.latest(), past.rights.latest());
-  const bool is_first_query = std::exchange(memory.right, right) != right;
-  if (!query.has_edns &&
-      (is_first_query || has_changed(past.data) || has_changed(past.rights)))
-    memory.samples.insert(content.items);
-  query.has_edns = query.has_edns && !memory.samples.contains(content.items);
-}
-
-void judge::check(sent_lookup request, const answer& received) {
-  if (request.query.kind == endpoint::dns)
-    admit_sample(request.query, received.content);
+void judge::check(const sent_lookup& request, const answer& received) {
   const auto& query = request.query;
   const auto& past = site_.past;
   ++site_.report.answers;

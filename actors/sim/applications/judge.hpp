@@ -36,7 +36,7 @@ public:
   explicit judge(site& where) : site_(where) {}
 
   sent_lookup begin(const lookup& query);
-  void check(sent_lookup request, const answer& received);
+  void check(const sent_lookup& request, const answer& received);
   /// Checks two answers to one query. Returns false if a program takes the
   /// second for a repetition of the first.
   bool is_news(const lookup& query, const answer& previous,
@@ -51,10 +51,6 @@ private:
     std::map<std::string, std::size_t> rights; // by secret
     std::map<std::string, revision_pair> queries; // by description
   };
-  struct dns_memory {
-    picture right; // at the time of the latest response
-    std::set<std::set<std::string>> samples;
-  };
 
   host_memory& memory_of(std::size_t host);
   std::optional<revision_pair> explain(const lookup& query,
@@ -62,7 +58,6 @@ private:
                                        revision_pair oldest) const;
   instant admitted_time(const sent_lookup& request,
                         const answer& received) const;
-  void admit_sample(lookup& query, const picture& content);
   void check_lost_access(const lookup& query, const picture& content);
   void check_query_order(const sent_lookup& request, const answer& received);
   void blame(const sent_lookup& request, const answer& received,
@@ -70,8 +65,6 @@ private:
 
   site& site_;
   std::map<std::size_t, host_memory> hosts_;
-  /// By host and DNS name.
-  std::map<std::pair<std::size_t, std::string>, dns_memory> dns_;
 };
 
 } // namespace praetor::actors::sim::apps

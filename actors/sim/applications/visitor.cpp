@@ -22,8 +22,8 @@ void visitor::start() {
             {"PUT", "/v1/acl/token", secret_of(account::root), body},
             [=, this](const http_response& response) {
               if (response.status != 200)
-                return site_.note(
-                    "progress", {"failed to create a token", response.body});
+                return site_.note("progress",
+                                  {"failed to create a token", response.body});
               expired_by_ = site_.now() + lifetime + reply_delay_max;
               const auto host = site_.pick_host(site_.rng);
               for (const auto* mode : {"stale", "cached"})

@@ -154,7 +154,8 @@ week::~week() {
 
 void week::start() {
   using namespace apps;
-  auto& [where, checks, services, admin, callers, holders, guest, author] = *parts_;
+  auto& [where, checks, services, admin, callers, holders, guest, author] =
+      *parts_;
   auto& cluster = where.cluster;
   // An agent would cache that its token does not exist yet.
   for (const auto& [host, condition] : where.model.hosts)

@@ -207,7 +207,8 @@ void send_http(world& cluster, std::size_t node, const http_request& request,
   await_accept(cluster, {node, cluster.net().at(node).life}, exchange);
 }
 
-void send_as_proxy(world& cluster, std::size_t node, const http_request& request,
+void send_as_proxy(world& cluster, std::size_t node,
+                   const http_request& request,
                    const response_handler& on_update, response_handler done) {
   auto& time = cluster.time;
   auto pending = std::make_shared<response_handler>(std::move(done));

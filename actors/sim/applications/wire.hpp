@@ -34,7 +34,8 @@ void send_http(world& cluster, std::size_t node, const http_request& request,
 
 /// Sends a read as the agent's proxies do, which need no socket. While it
 /// waits, `on_update` gets each new result.
-void send_as_proxy(world& cluster, std::size_t node, const http_request& request,
+void send_as_proxy(world& cluster, std::size_t node,
+                   const http_request& request,
                    const response_handler& on_update, response_handler done);
 
 /// The addresses of a name; nothing after an error or a timeout.

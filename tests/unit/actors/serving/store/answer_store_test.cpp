@@ -307,6 +307,19 @@ TEST_CASE_FIXTURE(followed_host, "copies are read again with new permissions") {
   CHECK(find("/v1/kv/a?stale") == "more");
 }
 
+TEST_CASE_FIXTURE(followed_host, "an unrelated policy costs a token one read") {
+  for (int i = 0; i < 100; ++i)
+    put("/v1/health/service/" + std::to_string(i) + "?stale", body);
+  run(1min);
+  change(notices::rules_topic(), body);
+  // The copies keep the age that they had before the notice.
+  for (const auto* name : {"0", "99"})
+    CHECK(find("/v1/health/service/" + std::string(name) + "?max_stale=1s") ==
+          body);
+  run(1min);
+  CHECK(refreshes == 1);
+}
+
 TEST_CASE_FIXTURE(followed_host, "a large copy outlives a wider policy") {
   put(web, std::string(300'000, 'x'));
   grant = {8};
