@@ -16,6 +16,7 @@ namespace praetor::actors {
 
 class answer_store;
 struct serving_parts;
+struct waiting_queries;
 
 /// The catalogue for one query: the same state from its first look-up to its
 /// last, however long other nodes are asked in between.
@@ -141,6 +142,9 @@ struct dns_responder_state {
   fair_quota recursions{dns_recursions_max};
   fair_quota forwards{dns_forwards_max};
   fair_quota queued{dns_queued_max};
+  /// For each service and token whose records are being fetched, the queries
+  /// that wait for the next fetch; null if there are none.
+  std::unordered_map<std::string, std::shared_ptr<waiting_queries>> fetches;
   bool has_forwarded = false; // the latest query, which a server then counts
 };
 

@@ -11,6 +11,12 @@
 
 namespace praetor::actors {
 
+struct waiting_queries {
+  store_request service;
+  store_request query; // the first one
+  std::vector<decltype(store_fetch::done)> handlers = {};
+};
+
 namespace {
 
 // An instance's address may be the name of another service.
@@ -224,37 +230,60 @@ void meet_need(dns_responder_ptr self, const dns_question& question,
                const std::string& token, const dns_need& need,
                fetched_services fetched);
 
-void fetch_records(dns_responder_ptr self, const dns_question& question,
-                   const std::string& token, const std::string& service,
-                   fetched_services fetched) {
+void send_fetch(dns_responder_ptr self, const std::string& key,
+                const waiting_queries& batch) {
   auto& state = self->state;
   const auto& help = state.help;
+  auto done = [self, key, handlers = batch.handlers](
+                  const remote_reply& reply, const view_snapshot* found) {
+    if (auto next = self->state.fetches.extract(key); next.mapped()) {
+      self->state.fetches[key] = nullptr;
+      send_fetch(self, key, *next.mapped());
+    }
+    for (const auto& handle : handlers)
+      handle(reply, found);
+  };
+  auto fetch = std::make_shared<store_fetch>(store_fetch{
+      help.store.get(), help.time, help.servers, {batch.service}, done});
+  auto rpc =
+      help.store->begin_service(fetch->read, batch.query, help.time->now());
+  rpc.ticket = state.chance.next() | 1U;
+  fetch_through_store(self, fetch, std::move(rpc));
+}
+
+// A fetch that is under way may lack a write that preceded the query. So all
+// queries that arrive meanwhile share the next one.
+void fetch_records(dns_responder_ptr self, const dns_question& question,
+                   const store_request& query, const std::string& service,
+                   fetched_services fetched) {
+  auto& state = self->state;
   auto lease = acquire_forward(state, question);
   if (!lease)
     return send_failure(state, question);
-  auto done = [=, &state, lease = std::move(lease),
-               fetched =
-                   std::move(fetched)](const remote_reply& reply,
-                                       const view_snapshot* found) mutable {
+  auto handle = [=, &state, token = query.token, lease = std::move(lease),
+                 earlier = std::move(fetched)](const remote_reply& reply,
+                                               const view_snapshot* found) {
     if (reply.failure.code != errc::ok)
       return relay_server_response(
           state, question, after_failure(state, question, token, reply.facts));
     // The server answers the query itself if it has not sent all records.
-    fetched[service] = found && found->records() && !is_sample(*found->content)
-                           ? found->content
-                           : nullptr;
+    auto all = earlier;
+    all[service] = found && found->records() && !is_sample(*found->content)
+                       ? found->content
+                       : nullptr;
     meet_need(self, question, token,
-              answer_from_records(state, question, token, fetched), fetched);
+              answer_from_records(state, question, token, all), all);
   };
-  auto fetch = std::make_shared<store_fetch>(
-      store_fetch{help.store.get(),
-                  help.time,
-                  help.servers,
-                  {for_query(service_request(service), state, question, token)},
-                  std::move(done)});
-  auto rpc = help.store->begin_service(fetch->read, help.time->now());
-  rpc.ticket = state.chance.next() | 1U;
-  fetch_through_store(self, fetch, std::move(rpc));
+  const auto key = std::to_string(service.size()) + ":" + service + query.token;
+  auto [entry, is_first] = state.fetches.try_emplace(key);
+  auto& next = entry->second;
+  if (!next)
+    next = std::make_shared<waiting_queries>(waiting_queries{
+        for_query(service_request(service), state, question, query.token),
+        query});
+  next->handlers.emplace_back(std::move(handle));
+  if (is_first)
+    send_fetch(self, key, *std::exchange(next, nullptr));
 }
 
 // -- from packets -------------------------------------------------------------
@@ -276,7 +305,7 @@ void on_packet(dns_responder_ptr self, const dns_question& question,
                    limit > 0 && dns::answer_count(reply.bytes) >= limit, now);
   } else if (dns::is_settled(reply.bytes) &&
              !store.confirm_service(read, reply.facts, now)) {
-    return fetch_records(self, question, token, need.service, {});
+    return fetch_records(self, question, read.request, need.service, {});
   }
   relay_server_response(state, question,
                         after_success(state, question, reply.bytes));
@@ -322,14 +351,14 @@ void meet_need(dns_responder_ptr self, const dns_question& question,
   auto stored = store_request_of(*question.packet, *state.rules);
   if (!stored)
     return send_failure(state, question);
+  auto query = for_query(*std::move(stored), state, question, token);
   // A response confirms only the service that its question names.
   if (need.what == service_need::records ||
       (need.what == service_need::confirmation &&
-       need.service != stored->service))
-    fetch_records(self, question, token, need.service, std::move(fetched));
+       need.service != query.service))
+    fetch_records(self, question, query, need.service, std::move(fetched));
   else
-    forward_query(self, question,
-                  for_query(*std::move(stored), state, question, token), need);
+    forward_query(self, question, std::move(query), need);
 }
 
 } // namespace

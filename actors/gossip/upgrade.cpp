@@ -40,15 +40,24 @@ void follow_upgrade(member_reconciler_ptr self) {
   for (std::size_t i = 0; i < gossip::features.size(); ++i) {
     const auto& feature = gossip::features[i];
     auto& watch = state.upgrades[i];
-    if (knows_raft &&
-        watch.observe(use_of(feature, servers, has_way_back), now))
+    // The cluster's ID has shut 0.6.0 out, so that gate cannot close again.
+    const bool is_final =
+        static_cast<gossip::feature_id>(i) == gossip::feature_id::release_0_7 &&
+        newest->identity;
+    const auto day_ago = now - gossip::way_back_seconds;
+    if (is_final && watch.since() > std::max(day_ago, gossip::known_ever)) {
+      watch = gossip::feature_watch(std::max(day_ago, gossip::known_ever));
       state.save_since(feature, watch.since());
+    } else if (!is_final && knows_raft &&
+               watch.observe(use_of(feature, servers, has_way_back), now)) {
+      state.save_since(feature, watch.since());
+    }
     // This server's own tag reaches the member list later.
     servers[state.node_name][feature.tag] = gossip::encode_since(watch.since());
     const auto use = use_of(feature, servers, has_way_back);
     is_upgraded |= !use.without.empty() || use.from > gossip::known_ever;
     state.readers->gossip.set_allowed(static_cast<gossip::feature_id>(i),
-                                      use.is_on(now));
+                                      is_final || use.is_on(now));
   }
   state.readers->gossip.set_is_upgraded(is_upgraded);
 }

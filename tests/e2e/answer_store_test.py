@@ -116,6 +116,16 @@ def first_query(binary, home):
     equal(counter(client, "cache_refresh"), 0)
 
 
+@test("DNS saves the response for a service whose records are refused")
+def refused_records(binary, home):
+    server = start_server(binary, home,
+                          http_config={"block_endpoints": ["/v1/health"]})
+    client = start_client(binary, home, server)
+    equal(addresses(client, "db"), {ADDRESS})
+    server.kill()
+    equal(addresses(client, "db"), {ADDRESS})
+
+
 @test("the service behind an alias is kept current too")
 def alias(binary, home):
     server = start_server(binary, home)

@@ -200,6 +200,10 @@ def no_way_back(binary, home, released):
         "-disable-upgrade-migration=true").code == 0)
     away.start()
     until("an ID", lambda: identity(away)[0] != "0" * 16)
+    other.cli("operator", "autopilot", "set-config",
+              "-disable-upgrade-migration=false").ok()
+    until("an open gate",
+          lambda: " since " in other.cli("operator", "features").out)
     away.stop()
     refusal = run(released, "agent", "-server", f"-bind={away.address}",
                   f"-client={away.address}", f"-data-dir={away.data_dir}")

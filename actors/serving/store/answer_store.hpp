@@ -105,8 +105,10 @@ public:
                          local_use use, instant now);
   found_service find_service(const std::string& token, std::string_view name,
                              local_use use, instant now);
-  /// Returns the request for the records that `find_service` has lacked.
-  remote_request begin_service(stored_read& read, instant now);
+  /// Returns the request for the records that `find_service` has lacked. In an
+  /// outage, a packet for the `query` may answer instead.
+  remote_request begin_service(stored_read& read, const store_request& query,
+                               instant now);
   /// After a failure with `is_outage`. Its source states the age.
   std::optional<view_snapshot> fall_back(const stored_read& read, instant now);
   dns_copy fall_back_dns(const store_request& request, instant now);

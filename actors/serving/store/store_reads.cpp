@@ -214,11 +214,15 @@ remote_request answer_store::fetch_for(const store_request& request) const {
   return rpc;
 }
 
-remote_request answer_store::begin_service(stored_read& read, instant now) {
+remote_request answer_store::begin_service(stored_read& read,
+                                           const store_request& query,
+                                           instant now) {
   const std::scoped_lock lock(mutex_);
   start(read, now);
   auto rpc = fetch_for(read.request);
   rpc.plan = plan_for(read, now);
+  if (rpc.plan.copy == request_plan::copy_state::none)
+    rpc.plan.copy = plan_for({query, read.token}, now).copy;
   rpc.plan.refusal_wait = refused_dns_wait;
   if (auto* copy = copies_.find(*read.token, read.request.key)) {
     add_base(read, *copy, rpc);

@@ -342,6 +342,9 @@ void answer_store::complete(const stored_read& read, const remote_packet& reply,
       review(*copy, now);
     }
   }
+  // The server may have refused the records only for the moment.
+  if (copy && copy->about.is_service && !read.is_refresh && facts.read_from > 0)
+    want_spare(read, now);
   // The server states only when the name itself has changed.
   if (copy && copy->has_aliases && !read.is_refresh)
     shown_ = std::max(shown_, facts.state_index.value_or(0));

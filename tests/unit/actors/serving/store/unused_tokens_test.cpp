@@ -202,7 +202,7 @@ TEST_CASE_FIXTURE(restarted_host, "a hidden result leaves the copy stranded") {
     REQUIRE(read.request.about.topic == web_topic);
     token = read.request.token = "dns";
     remote_question query;
-    answers->begin(read, query, false, now);
+    answers->begin(read, query, local_use::never, now);
     packet.replace(2, 2, "\x80\3");
     answers->complete(
         read, remote_packet{.bytes = packet, .facts = reply("", index).facts},
