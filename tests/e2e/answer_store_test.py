@@ -107,7 +107,7 @@ def first_query(binary, home):
         "Node": "db1", "Address": ADDRESS, "Service": {
             "ID": "boss", "Service": "huge", "Tags": ["rare"]}})
     equal(addresses(client, "rare.huge"), {ADDRESS})
-    equal(client.dns("absent.service.consul").rcode, NXDOMAIN)
+    equal(client.dns("absent.service.consul").code, NXDOMAIN)
     equal(len(addresses(client, "web")), 3)
     server.kill()
     equal(len(addresses(client, "web", 200)), 10)

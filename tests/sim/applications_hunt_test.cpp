@@ -33,7 +33,7 @@ caller_report sweep(std::size_t servers, std::uint64_t seeds) {
 // These include the seeds that the mutants get, so only a mutant fails those.
 TEST_CASE("applications see no violation of an invariant" *
           doctest::skip(is_slow)) {
-  constexpr std::uint64_t seeds = 2400;
+  constexpr std::uint64_t seeds = 3000;
   auto total = sweep(3, seeds);
   CHECK(total.with_dead_instance > span{});
   CHECK(total.without_healthy_instance > span{});
@@ -41,7 +41,7 @@ TEST_CASE("applications see no violation of an invariant" *
 }
 
 TEST_CASE("the same invariants hold with five servers") {
-  CHECK(sweep(5, 320).answers > 0);
+  CHECK(sweep(5, 400).answers > 0);
 }
 
 struct rare_run {

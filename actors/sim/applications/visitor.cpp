@@ -29,6 +29,8 @@ void visitor::start() {
               for (const auto* mode : {"stale", "cached"})
                 read({endpoint::health, host, web, {}, mode, secret});
             });
+  // No token lives for less than a minute, which would outlast most storms.
+  site_.cluster.run_for(45s);
 }
 
 void visitor::read(const lookup& query) {

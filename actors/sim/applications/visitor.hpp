@@ -11,7 +11,7 @@ class visitor {
 public:
   explicit visitor(site& where) : site_(where) {}
 
-  /// Needs the operator's policies.
+  /// Needs the operator's policies. Lets a part of the token's lifetime pass.
   void start();
 
 private:

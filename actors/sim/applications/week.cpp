@@ -162,9 +162,10 @@ void week::start() {
     cluster.crash_agent(host, {});
   if (!cluster.run_for(2s) || !admin.create_acls())
     cluster.checks().violate("failed to create the ACL records");
+  if (where.rng.below(4) == 0)
+    guest.start();
   cluster.heal();
   services.start();
-  guest.start();
   for (const auto& [host, condition] : where.model.hosts)
     holders.emplace_back(where, checks, host).begin_round();
   parts_->converge(1s);

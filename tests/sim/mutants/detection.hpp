@@ -17,6 +17,8 @@ inline std::uint64_t check_is_detected(const std::string& name,
   sweep.seeds = 300;
   auto failed = hunt(sweep, [](auto&) {}).value_or(actors::sim::hunted());
   CHECK_MESSAGE(failed.seed > 0, name, " went unnoticed");
+  CHECK_MESSAGE(failed.why.find("Segmentation fault") == std::string::npos,
+                name, " crashed before any check noticed it");
   fmt::print("{:26} caught by seed {}: {}\n", name, failed.seed,
              failed.why.substr(0, failed.why.find('\n')));
   std::fflush(stdout);

@@ -20,6 +20,8 @@ raft_mutants_lib = static_library('raft_mutants', planted,
 
 # The same for the other diffs. These sources share their object files with
 # others that the tests need, so the copies must override them at link time.
+# GCC keeps values in registers across the calls within one object file, so all
+# files of `answer_store`, and of `server_client`, are copied together.
 mutated_sources = {
   'session': [
     'actors/gossip/member_reconciler.cpp', 'actors/gossip/unlisted_nodes.cpp',
@@ -27,8 +29,16 @@ mutated_sources = {
   'agent': [
     'actors/leader/floor_upkeep.cpp', 'actors/serving/blocking_queries.cpp',
     'actors/serving/rpc/hashed_tokens.cpp',
+    'actors/serving/rpc/server_answers.cpp',
+    'actors/serving/rpc/server_client.cpp',
+    'actors/serving/rpc/server_cluster.cpp', 'actors/serving/rpc/server_dns.cpp',
+    'actors/serving/rpc/server_failover.cpp',
+    'actors/serving/rpc/server_outage.cpp',
     'actors/serving/store/grant_table.cpp',
+    'actors/serving/store/store_codec.cpp',
+    'actors/serving/store/store_hashed.cpp',
     'actors/serving/store/store_reads.cpp',
+    'actors/serving/store/store_views.cpp',
     'actors/serving/store/store_updates.cpp',
     'actors/serving/store/store_upkeep.cpp', 'protocol/agent/resuming.cpp',
     'protocol/agent/syncing.cpp', 'storage/state/acl/token_version.cpp',

@@ -459,6 +459,10 @@ struct recovery_fixture : keeper_fixture {
     voter.service.emplace();
     voter.service->id = voter.service->name = "consul";
     voter.service->port = 8300;
+    auto& member_check = voter.checks.emplace_back();
+    member_check.node = "s1";
+    member_check.id = member_check.name = "serfHealth";
+    member_check.status = "critical";
     raft.put(voter);
     news(change::joined, make_member("me", true));
     news(change::failed, make_member("s1", true, member_status::failed));
