@@ -349,7 +349,8 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked,
   if (asked.ticket != 0)
     state.numbers.emplace(asked.ticket, to.number);
   auto token = http::token_of(request);
-  one.wants_facts = terms.server.has_value();
+  // A follower that relays an agent's write learns its index only from here.
+  one.wants_facts = terms.server || (one.is_write && terms.wants_grant);
   one.held_body = terms.held_body;
   one.was_hashed = terms.hashed && state.with->access;
   if (terms.wants_grant)

@@ -98,6 +98,18 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
 }
 
 TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a write that a follower has relayed gets its index") {
+  remote_request write{.method = "PUT", .target = "/v1/kv/a", .body = "1"};
+  seal(write, {.min_index = 0,
+               .wants_grant = true,
+               .server = tag_of_server("follower", "dc1")});
+  auto reply = world.ask<remote_reply>(there, at::call::value, write);
+  REQUIRE(reply->value);
+  unseal(*reply->value);
+  CHECK(reply->value->facts.changed_at == raft.state().applied);
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
                   "a portal forgets a query that nobody waits for") {
   raft.set_key("a", "1");
   auto waiting = ask("GET", "/v1/kv/a?index=1", {}, 7);
