@@ -6,6 +6,7 @@
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/store/store_fetch.hpp"
+#include "dns/recursion.hpp"
 #include "dns/replay.hpp"
 #include "dns/stale_mark.hpp"
 
