@@ -6,7 +6,8 @@ from collections.abc import Iterable, Iterator
 
 TABLE = "scripts/client_buffers.txt"
 DIRECTORIES = tuple(f"actors/{name}/" for name in (
-    "acl", "agent", "dns", "grpc", "net", "probes", "proxies", "serving"))
+    "acl", "agent", "dns", "grpc", "lookups", "net", "probes", "proxies",
+    "serving"))
 ACCOUNTS = ("request", "stream", "probe", "response", "registration", "fair",
             "bounded", "agent")
 # The containers of protocol/base/fair/ take a client with each item instead.

@@ -5,7 +5,7 @@
 // nothing back. The responses for other names are stored as packets.
 
 #include "actors/dns/dns_responder.hpp"
-#include "actors/serving/store/service_need.hpp"
+#include "actors/lookups/store/service_need.hpp"
 
 namespace praetor::actors {
 

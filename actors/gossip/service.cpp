@@ -13,7 +13,7 @@
 #include "actors/gossip/federation/tunnel.hpp"
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/gossip/member_tags.hpp"
-#include "actors/serving/rpc/server_client.hpp"
+#include "actors/lookups/servers/server_client.hpp"
 #include "http/json/read.hpp"
 #include "http/pki/host_certificates.hpp"
 #include "protocol/base/duration.hpp"

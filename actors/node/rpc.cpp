@@ -2,11 +2,11 @@
 
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/lookups/store/store_keeper.hpp"
+#include "actors/lookups/views/agent_cache.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/services.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
-#include "actors/serving/store/store_keeper.hpp"
-#include "actors/serving/views/agent_cache.hpp"
 #include "actors/serving/views/record_reads.hpp"
 
 namespace praetor::actors {

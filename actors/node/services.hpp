@@ -6,11 +6,11 @@
 
 #include "actors/agent/agent.hpp"
 #include "actors/dns/dns_service.hpp"
+#include "actors/lookups/servers/server_client.hpp"
 #include "actors/node/access.hpp"
 #include "actors/serving/clients/usage.hpp"
 #include "actors/serving/http/http_session.hpp"
 #include "actors/serving/rate_limiter.hpp"
-#include "actors/serving/rpc/server_client.hpp"
 
 namespace praetor::storage {
 class undo_files;

@@ -4,11 +4,11 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/service.hpp"
+#include "actors/lookups/views/agent_cache.hpp"
 #include "actors/node/services.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/http/own_api.hpp"
-#include "actors/serving/views/agent_cache.hpp"
 #include "actors/sim/borrowed_disk.hpp"
 #include "actors/sim/gossip_wire.hpp"
 

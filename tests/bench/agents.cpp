@@ -7,9 +7,9 @@
 
 #include "tests/bench/simulated_members.hpp"
 
+#include "actors/lookups/servers/server_client.hpp"
 #include "actors/messages/type_table.hpp"
 #include "actors/node/carrier.hpp"
-#include "actors/serving/rpc/server_client.hpp"
 #include "actors/serving/rpc/status_probe.hpp"
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"

@@ -2,7 +2,7 @@
 
 // Tracks how far the views of simulated agents are behind a deploy.
 
-#include "actors/serving/views/view_content.hpp"
+#include "actors/lookups/views/view_content.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "protocol/base/bytes.hpp"
 

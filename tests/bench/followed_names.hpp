@@ -3,7 +3,7 @@
 // The stores of simulated agents. Each follows one service that changes and any
 // number that do not, and reads the first again after every notice.
 
-#include "actors/serving/store/change_notifier.hpp"
+#include "actors/serving/rpc/change_notifier.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "protocol/base/bytes.hpp"
 

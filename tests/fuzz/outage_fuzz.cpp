@@ -1,13 +1,13 @@
 // Any bytes as the content of the file with the saved answers, as a server's
 // status, envelope or notices, as a poll, and as a saved DNS response.
 
+#include "actors/lookups/store/answer_store.hpp"
 #include "actors/serving/rpc/status_probe.hpp"
-#include "actors/serving/store/answer_store.hpp"
 #include "actors/serving/views/other_tokens.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "dns/recursion.hpp"
 #include "dns/replay.hpp"
-#include "protocol/notices/notifier.hpp"
+#include "protocol/lookups/notifier.hpp"
 #include "protocol/raft/generation.hpp"
 #include "storage/state/views/packed_list.hpp"
 

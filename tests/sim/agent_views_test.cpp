@@ -3,9 +3,9 @@
 // each view must equal a server's result at its index. Tokens that share a
 // subscription must get no change that follows their deletion.
 
+#include "actors/lookups/views/agent_cache.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/encode_read.hpp"
-#include "actors/serving/views/agent_cache.hpp"
 #include "actors/serving/views/other_tokens.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/sim/faults/faults.hpp"

@@ -1,9 +1,9 @@
 #include "actors/serving/http/http_session.hpp"
 
+#include "actors/lookups/servers/server_client.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
-#include "actors/serving/rpc/server_client.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -1,10 +1,10 @@
 #include "actors/serving/http/http_session.hpp"
 
+#include "actors/lookups/store/store_fetch.hpp"
+#include "actors/lookups/views/agent_cache.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/http/compression.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
-#include "actors/serving/store/store_fetch.hpp"
-#include "actors/serving/views/agent_cache.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"

@@ -1,6 +1,6 @@
 #include "actors/serving/rpc/hashed_tokens.hpp"
 
-#include "actors/serving/store/grant_table.hpp"
+#include "actors/lookups/store/grant_table.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/model/acl/read_scope.hpp"
 

@@ -3,7 +3,7 @@
 // A server's side of `hashed_token` (messages/envelope.hpp).
 
 #include "actors/acl/access.hpp"
-#include "protocol/notices/messages.hpp"
+#include "protocol/lookups/notices.hpp"
 
 namespace praetor::actors {
 

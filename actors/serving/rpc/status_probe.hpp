@@ -5,7 +5,7 @@
 
 #include "actors/messages/status_request.hpp"
 #include "protocol/agent/cluster_choice.hpp"
-#include "protocol/agent/server_selector.hpp"
+#include "protocol/lookups/server_selector.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::actors {

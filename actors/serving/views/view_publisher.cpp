@@ -1,9 +1,9 @@
 #include "actors/serving/views/view_publisher.hpp"
 
+#include "actors/lookups/views/view_query.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
-#include "actors/serving/views/view_query.hpp"
 #include "actors/serving/views/view_stamp.hpp"
 #include "http/options.hpp"
 #include "http/replies.hpp"

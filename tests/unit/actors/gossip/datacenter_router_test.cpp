@@ -1,6 +1,6 @@
 #include "actors/gossip/datacenter_router.hpp"
 
-#include "actors/serving/rpc/server_client.hpp"
+#include "actors/lookups/servers/server_client.hpp"
 
 #include "tests/unit/actors/portal_world.hpp"
 #include "tests/unit/dns/packets.hpp"

@@ -1,8 +1,8 @@
 // Views of records must equal whole reads, whatever the commands, the token and
 // the server.
 
+#include "actors/lookups/views/instance_array.hpp"
 #include "actors/serving/cache/encode_read.hpp"
-#include "actors/serving/views/instance_array.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "http/records/render_records.hpp"
 #include "http/xds/endpoint_table.hpp"

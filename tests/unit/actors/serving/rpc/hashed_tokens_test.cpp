@@ -1,4 +1,4 @@
-#include "actors/serving/store/grant_table.hpp"
+#include "actors/lookups/store/grant_table.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "tests/unit/actors/portal_world.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/serving/rpc/server_client.hpp"
+#include "actors/lookups/servers/server_client.hpp"
 
 #include "actors/base/client_memory.hpp"
 #include "actors/raft/read_modes.hpp"

@@ -1,0 +1,275 @@
+#include "actors/lookups/store/store_request.hpp"
+
+#include "dns/query.hpp"
+#include "dns/replay.hpp"
+#include "http/intention_policy.hpp"
+#include "http/options.hpp"
+#include "http/record_path.hpp"
+#include "http/uri.hpp"
+#include "protocol/base/append.hpp"
+#include "protocol/base/bytes.hpp"
+#include "protocol/base/duration.hpp"
+
+namespace praetor::actors {
+
+namespace store_keys {
+namespace {
+
+constexpr std::string_view health_path = "/v1/health/service/";
+constexpr std::string_view key_path = "/v1/kv/";
+
+struct catalog_route {
+  std::string_view path;
+  std::string (*topic)(const std::string& name);
+  bool is_list;
+  bool has_exact_filters; // which then refer to no other topic
+};
+
+template <const char* const& Topic>
+std::string fixed(const std::string& /*name*/) {
+  return Topic;
+}
+
+constexpr catalog_route catalog_routes[] = {
+    {health_path, model::topic::service, true, true},
+    {"/v1/catalog/service/", model::topic::service, true, true},
+    {"/v1/catalog/services", fixed<model::topic::all_services>, false, false},
+    {"/v1/catalog/nodes", fixed<model::topic::all_nodes>, true, true},
+    {"/v1/catalog/node/", model::topic::node, false, true},
+    {"/v1/catalog/node-services/", model::topic::node, false, true},
+    {"/v1/health/node/", model::topic::node_checks, false, true},
+    {"/v1/health/checks/", model::topic::service_checks, true, false},
+    {"/v1/health/state/", fixed<model::topic::all_checks>, true, false}};
+
+// How the parameters of a request affect its subject.
+struct parameter_kinds {
+  bool is_foreign = false;
+  bool has_filter = false;
+  bool has_unknown = false;
+  bool is_prefix = false;
+
+  void add(std::string_view name, std::string_view value) {
+    if (name == "dc" || name == "peer" || name == "sameness-group")
+      is_foreign = is_foreign || !value.empty();
+    else if (name == "filter" || name == "node-meta")
+      has_filter = true;
+    else if (name == "recurse" || name == "keys")
+      is_prefix = true;
+    else if (name != "passing" && name != "tag" && name != "raw" &&
+             name != "pretty" && name != "separator")
+      has_unknown = true;
+  }
+};
+
+// Returns false for a parameter that selects data.
+bool read_option(std::string_view name, const std::string& value,
+                 store_request& stored) {
+  if (name == "stale") {
+    stored.max_age = stored.max_age < span{} ? span::max() : stored.max_age;
+  } else if (name == "max_stale") {
+    if (auto limit = parse_duration(value); limit && *limit > span{})
+      stored.max_age = *limit;
+  } else if (name == "index") {
+    auto index = http::parse_uint(value);
+    stored.index = index ? *index : 0;
+    return true;
+  } else if (name == "wait") {
+    if (auto wait = parse_duration(value); wait && *wait > span{})
+      stored.wait = *wait;
+    return true;
+  } else if (name != "consistent" && name != "leader") {
+    return name == "cached" || name == "token" || name == "client";
+  }
+  stored.is_default_read = false;
+  return true;
+}
+
+bool is_set_flag(std::string_view name, std::string_view value) {
+  return (name == "passing" || name == "recurse" || name == "raw") &&
+         (value == "1" || value == "true");
+}
+
+// A node can also be found by the beginning of its ID, which has no topic.
+bool may_be_node_id(std::string_view name) {
+  return name.find_first_not_of("0123456789abcdef-") == std::string_view::npos;
+}
+
+void set_subject(std::string_view path, parameter_kinds parameters,
+                 store_request& stored) {
+  if (parameters.is_foreign)
+    return;
+  auto& about = stored.about;
+  auto name_after = [&](std::string_view prefix) {
+    return http::percent_decode(path.substr(prefix.size())).value_or("");
+  };
+  if (path.starts_with(key_path)) {
+    const auto key = name_after(key_path);
+    about.is_key_prefix = parameters.is_prefix;
+    about.topic = parameters.is_prefix ? notices::prefix_topic(key)
+                                       : notices::key_topic(key);
+    about.is_exact = !parameters.has_unknown && !key.starts_with('/');
+    return;
+  }
+  for (const auto& route : catalog_routes) {
+    if (!path.starts_with(route.path))
+      continue;
+    auto name = model::fold(name_after(route.path));
+    about.topic = notices::catalog_topic(route.topic(name));
+    about.is_exact =
+        !parameters.has_unknown &&
+        (route.has_exact_filters || !parameters.has_filter) &&
+        (route.topic != model::topic::node || !may_be_node_id(name));
+    about.is_list = route.is_list && about.is_exact;
+    about.is_service = route.topic == model::topic::service;
+    if (about.is_service)
+      stored.service = std::move(name);
+    return;
+  }
+}
+
+} // namespace
+} // namespace store_keys
+
+std::optional<store_request> store_request_of(const remote_request& request,
+                                              std::string_view datacenter) {
+  const auto& policy = policy_of(request);
+  const bool is_lookup =
+      request.method == "GET" && (policy.has(http::trait::shared) ||
+                                  policy.cache == http::cache_rule::polled);
+  if (!is_lookup && request.copy == copy_use::if_lookup)
+    return std::nullopt;
+  const std::string_view target = request.target;
+  const auto path = target.substr(0, target.find('?'));
+  const bool resolves_token = policy.has(http::trait::needs_acls);
+  store_request stored{
+      .key = {},
+      .token = std::string(forwarded_header(request, "X-Consul-Token")),
+      .about = {.has_key_values = policy.body == http::body_class::value,
+                .resolves_token = resolves_token,
+                .can_refetch = is_lookup || resolves_token},
+      .client = claimed_client(request),
+      .is_default_read =
+          path.starts_with("/v1/health/") || path.starts_with("/v1/catalog/")};
+  http::query_pairs parameters;
+  if (path.size() < target.size())
+    http::parse_query(target.substr(path.size() + 1), parameters);
+  constexpr std::size_t added_bytes = 8;
+  stored.key.reserve(target.size() + added_bytes);
+  byte_writer key(stored.key);
+  key.u8(static_cast<std::uint8_t>(copy_kind::http));
+  key.raw(path);
+  key.u8('?');
+  key.bytes(request.body);
+  // This setting may be stricter after a restart.
+  key.bytes(forwarded_header(request, http::intention_policy_header));
+  if (parameters.size() > 1)
+    std::ranges::stable_sort(
+        parameters, {}, [](auto& pair) -> auto& { return pair.first; });
+  store_keys::parameter_kinds kinds;
+  for (const auto& [name, value] : parameters) {
+    if (name == "delta") // its response depends on the client's index
+      return std::nullopt;
+    if (store_keys::read_option(name, value, stored) ||
+        (name == "dc" && value == datacenter))
+      continue;
+    kinds.add(name, value);
+    key.bytes(name);
+    key.bytes(store_keys::is_set_flag(name, value) ? "" : value);
+  }
+  store_keys::set_subject(path, kinds, stored);
+  if (request.copy == copy_use::kept)
+    stored.max_age = span::min();
+  else if (request.copy == copy_use::accepted && stored.max_age < span{})
+    stored.max_age = span::max();
+  if (request.copy != copy_use::if_lookup) {
+    stored.is_default_read = false;
+    stored.is_internal = stored.about.topic == notices::topic::none;
+  }
+  return stored;
+}
+
+std::optional<store_request> store_request_of(std::string_view dns_query,
+                                              const dns::settings& rules) {
+  dns::query_message query;
+  if (dns::decode_query(dns_query, query) != dns::decoded::query ||
+      !query.has_question)
+    return std::nullopt;
+  store_request stored{static_cast<char>(copy_kind::dns) +
+                           dns::question_key(query),
+                       {},
+                       {.can_refetch = true}};
+  auto name = dns::parse_question(query.name, query.type,
+                                  {rules.domain, rules.alt_domain});
+  if (!name.peer.empty() ||
+      !(name.datacenter.empty() ||
+        model::equal_folded(name.datacenter, rules.datacenter)))
+    return stored;
+  auto& about = stored.about;
+  if (name.what == dns::asked::kind::service) {
+    about.topic = notices::catalog_topic(model::topic::service(name.name));
+    about.is_service = true;
+    stored.service = std::move(name.name);
+  } else if (name.what == dns::asked::kind::node) {
+    about.topic = notices::catalog_topic(model::topic::node(name.name));
+    about.is_exact = true;
+  }
+  return stored;
+}
+
+store_request service_request(const std::string& name) {
+  return {static_cast<char>(copy_kind::service) + name,
+          {},
+          {.topic = notices::catalog_topic(model::topic::service(name)),
+           .is_exact = true,
+           .is_service = true,
+           .is_list = true,
+           .can_refetch = true},
+          name};
+}
+
+std::string health_key(const std::string& name) {
+  std::string key(1, static_cast<char>(copy_kind::http));
+  append_all(key, store_keys::health_path, http::encode_name(name),
+             std::string_view("?\0\0", 3));
+  return key;
+}
+
+remote_request http_request_for(std::string_view key) {
+  remote_request request{.method = "GET"};
+  auto& target = request.target;
+  if (copy_kind{key.front()} == copy_kind::service) {
+    append_all(target, store_keys::health_path,
+               http::encode_name(key.substr(1)), "?");
+    return request;
+  }
+  target = key.substr(1, key.find('?'));
+  byte_reader input(key.substr(1 + target.size()));
+  request.body = input.bytes();
+  if (auto policy = input.bytes(); !policy.empty())
+    request.headers.push_back({http::intention_policy_header, policy});
+  while (!input.at_end()) {
+    append_all(target, http::encode_query(input.view()), "=");
+    append_all(target, http::encode_query(input.view()), "&");
+  }
+  if (!request.body.empty())
+    request.method = "POST";
+  return request;
+}
+
+std::optional<store_request> store_request_for(const std::string& key,
+                                               const dns::settings& rules) {
+  std::optional<store_request> stored;
+  const auto kind = copy_kind{key.empty() ? '\0' : key.front()};
+  if (kind == copy_kind::service) {
+    stored = service_request(key.substr(1));
+  } else if (kind == copy_kind::dns) {
+    stored = store_request_of(dns::query_for_key(key.substr(1)), rules);
+  } else if (kind == copy_kind::http) {
+    auto request = http_request_for(key);
+    request.copy = copy_use::kept;
+    stored = store_request_of(request, rules.datacenter);
+  }
+  return stored && stored->key == key ? stored : std::nullopt;
+}
+
+} // namespace praetor::actors

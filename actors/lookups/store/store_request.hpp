@@ -1,0 +1,62 @@
+#pragma once
+
+// Which requests the store keeps, under which key, and what they accept.
+
+#include "actors/messages/remote.hpp"
+#include "protocol/lookups/notices.hpp"
+
+namespace praetor::actors {
+
+/// The first byte of a key.
+enum class copy_kind : char {
+  service = 'r', // all records of a service; followed by its folded name
+  http = 'h',
+  dns = 'd', // a response that no service's records can replace
+};
+
+/// What a key is about. Copies with the same topic must not contradict another.
+struct subject {
+  notices::topic topic = notices::topic::none; // none: its copy is polled
+  bool is_exact = false; // a notice announces each change of the response
+  bool is_service = false;
+  bool is_list = false; // of records, so a server can send a patch
+  bool has_key_values = false;
+  bool is_key_prefix = false;
+  bool resolves_token = false;
+  bool can_refetch = false; // reading it again has no side effect
+};
+
+struct store_request {
+  /// The same for all consistency modes and orders of the parameters.
+  std::string key;
+  std::string token;
+  subject about = {};
+  std::string service = {}; // folded; set if `about.is_service`
+  client_id client{};
+  /// The oldest copy that it accepts; negative: none.
+  span max_age = span::min();
+  /// A health or catalog read that names no consistency mode.
+  bool is_default_read = false;
+  /// The agent and its proxies take any copy in an outage, without waiting.
+  bool is_internal = false;
+  modify_index index = 0; // of a blocking query
+  span wait{};            // 0: the default
+
+  copy_kind kind() const { return copy_kind{key.front()}; }
+};
+
+/// Nothing if the response is not to be kept.
+std::optional<store_request> store_request_of(const remote_request& request,
+                                              std::string_view datacenter);
+std::optional<store_request> store_request_of(std::string_view dns_query,
+                                              const dns::settings& rules);
+store_request service_request(const std::string& name);
+/// The key of /v1/health/service/NAME without parameters.
+std::string health_key(const std::string& name);
+
+/// These rebuild a request from its key. The target ends with '?' or '&'.
+remote_request http_request_for(std::string_view key);
+std::optional<store_request> store_request_for(const std::string& key,
+                                               const dns::settings& rules);
+
+} // namespace praetor::actors
