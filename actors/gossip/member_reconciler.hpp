@@ -109,7 +109,7 @@ struct member_reconciler_state : member_reconciler_parts {
   /// Members that the leader leaves out of the catalog; see `is_unenrolled`.
   std::set<std::string> unenrolled;
   /// An address at which each server has run since this one started: the one
-  /// that the log records, or else the first.
+  /// that the log records, or that another voter has seen, or else the first.
   std::map<node_id, std::string> homes;
   /// When ordinary suspicion would end, by the name of a failed member.
   std::map<std::string, instant> unconfirmed_failures;

@@ -104,6 +104,33 @@ bool is_confirmed_against(const shared_state& server,
          confirmation->modified >= recovered.recovered_at;
 }
 
+void set_home(member_reconciler_state& state, const node_id& id,
+              const std::string& address) {
+  if (std::exchange(state.homes[id], address) != address)
+    state.readers->raft.set_server_homes(state.homes);
+}
+
+// Where the server was when this log last noted it; empty if that is unknown.
+std::string recorded_address(const member_reconciler_state& state,
+                             const node_id& id) {
+  const auto newest = state.readers->state.newest();
+  if (const auto node = newest->catalog.node_by_id(id))
+    if (auto instance = storage::server_instance(newest->catalog, node->name))
+      return host_and_port(node->address, instance->port);
+  const auto& roster = newest->journal.roster().servers;
+  const auto listed = std::ranges::find(roster, id, &model::raft_server::id);
+  return listed == roster.end() ? std::string() : listed->address;
+}
+
+// A server that has just started has not seen a failed voter run, but the other
+// servers of its log may have.
+void adopt_homes(member_reconciler_state& state,
+                 const raft::server_homes& homes) {
+  for (const auto& [id, address] : homes)
+    if (address == recorded_address(state, id))
+      set_home(state, id, address);
+}
+
 // Reports nothing unless the server with this ID responds at the address.
 void ask_relation(member_reconciler_ptr self, const std::string& address,
                   const node_id& id, const relation_handler& done) {
@@ -119,6 +146,8 @@ void ask_relation(member_reconciler_ptr self, const std::string& address,
             const auto relation = raft::relation_of(
                 *report,
                 report_generation(*self->state.readers, self->state.id));
+            if (relation == log_relation::same)
+              adopt_homes(self->state, report->homes);
             if (relation == log_relation::unnamed)
               return ask_members(self, address, id, done);
             done(relation == log_relation::later &&
@@ -163,52 +192,63 @@ void set_superseded(member_reconciler_state& state, const node_id& voter) {
                voter);
 }
 
-// Where the server was when this log last noted it; empty if that is unknown.
-std::string recorded_address(const member_reconciler_state& state,
-                             const node_id& id) {
-  const auto newest = state.readers->state.newest();
-  if (const auto node = newest->catalog.node_by_id(id))
-    if (auto instance = storage::server_instance(newest->catalog, node->name))
-      return host_and_port(node->address, instance->port);
-  const auto& roster = newest->journal.roster().servers;
-  const auto listed = std::ranges::find(roster, id, &model::raft_server::id);
-  return listed == roster.end() ? std::string() : listed->address;
-}
-
 // Only the voter that has stopped this server can make it resume.
 bool may_decide(const member_reconciler_state& state, const node_id& voter) {
   return state.superseded_by.empty() || state.superseded_by == voter;
 }
 
+bool has_other_home(const member_reconciler_state& state,
+                    const server_record& voter) {
+  const auto home = state.homes.find(voter.id);
+  return state.superseded_by.empty() && home != state.homes.end() &&
+         home->second != voter.address;
+}
+
 // Gossip may lead to a recovered copy of the voter's data directory. The voter
-// has then run at another address while this server ran, or still responds at
-// its recorded one.
+// then still responds at its recorded address, or it has run there while this
+// server or another voter ran. So all voters are asked before this one stops.
 void stop_unless_copy(member_reconciler_ptr self, const server_record& voter) {
-  const auto address = recorded_address(self->state, voter.id);
-  const auto home = self->state.homes.find(voter.id);
-  if (address != voter.address && self->state.superseded_by.empty() &&
-      home != self->state.homes.end() && home->second != voter.address)
+  auto& state = self->state;
+  const auto address = recorded_address(state, voter.id);
+  if (address != voter.address && has_other_home(state, voter))
     return;
   if (address.empty() || address == voter.address)
-    return set_superseded(self->state, voter.id);
-  ask_relation(
-      self, address, voter.id, [=](std::optional<log_relation> original) {
-        auto& state = self->state;
-        if (original == log_relation::same)
-          state.homes[voter.id] = address;
-        if (may_decide(state, voter.id))
-          set_superseded(state,
-                         original == log_relation::same ? node_id() : voter.id);
-      });
+    return set_superseded(state, voter.id);
+  std::map<node_id, std::string> voters{{voter.id, address}};
+  const auto raft = state.readers->raft.current_leadership();
+  for (const auto& [id, server] : raft->servers)
+    if (auto known = recorded_address(state, id);
+        server.is_voter && id != state.id && !known.empty())
+      voters.emplace(id, std::move(known));
+  struct survey {
+    std::size_t awaited = 0;
+    bool has_original = false;
+  };
+  auto asked = std::make_shared<survey>(survey{voters.size()});
+  for (const auto& [id, known] : voters)
+    ask_relation(self, known, id,
+                 [=, &state, is_original = id == voter.id](auto relation) {
+                   if (is_original && relation == log_relation::same) {
+                     asked->has_original = true;
+                     set_home(state, voter.id, address);
+                   }
+                   if (--asked->awaited > 0 || !may_decide(state, voter.id))
+                     return;
+                   const bool is_copy =
+                       asked->has_original || has_other_home(state, voter);
+                   set_superseded(state, is_copy ? node_id() : voter.id);
+                 });
 }
 
 void forget_homes_of_former_servers(member_reconciler_state& state) {
-  std::erase_if(state.homes, [&](const auto& home) {
+  const auto is_former = [&](const auto& home) {
     return !is_voter(state, home.first) &&
            std::ranges::none_of(state.server_members, [&](const auto& server) {
              return tag(server.second, "id") == home.first;
            });
-  });
+  };
+  if (std::erase_if(state.homes, is_former) > 0)
+    state.readers->raft.set_server_homes(state.homes);
 }
 
 // A voter that gossip does not report may have been recovered, and have dropped
@@ -330,7 +370,7 @@ void note_home(member_reconciler_state& state, const gossip::member& member) {
   const auto server = record_of(member);
   if (!state.homes.contains(server.id) ||
       server.address == recorded_address(state, server.id))
-    state.homes[server.id] = server.address;
+    set_home(state, server.id, server.address);
 }
 
 void review_generations(member_reconciler_ptr self,

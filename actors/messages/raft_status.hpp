@@ -104,6 +104,15 @@ public:
     return foreign_servers_.load();
   }
 
+  /// See `raft::server_homes`.
+  using address_map = std::map<node_id, std::string>;
+  void set_server_homes(address_map homes) {
+    server_homes_.store(std::make_shared<const address_map>(std::move(homes)));
+  }
+  std::shared_ptr<const address_map> server_homes() const {
+    return server_homes_.load();
+  }
+
   /// Records that the local state has reached a commit index reported by the
   /// leader. The flag is never cleared.
   void set_caught_up() { caught_up_.store(true, std::memory_order_release); }
@@ -221,6 +230,7 @@ private:
   std::atomic<bool> is_superseded_{false};
   shared_cell<server_list> foreign_servers_{
       std::make_shared<const server_list>()};
+  shared_cell<address_map> server_homes_{std::make_shared<const address_map>()};
   modify_index recovered_index_ = 0;
   std::atomic<modify_index> relayed_index_{0};
   std::atomic<span::rep> lease_end_{no_lease};

@@ -37,7 +37,8 @@ raft::generation_report report_generation(const shared_state& server,
   const auto state = server.state.newest();
   // In this order, an identity implies its generation.
   auto identity = committed_identity(server, *state);
-  return {std::move(id), server.raft.generation(), std::move(identity)};
+  return {std::move(id), server.raft.generation(), std::move(identity),
+          *server.raft.server_homes()};
 }
 
 std::uint64_t generation_key_of(const shared_state& server,

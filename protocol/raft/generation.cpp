@@ -61,6 +61,11 @@ std::string encode(const generation_report& report) {
   output.u64(report.generation.value_or(0));
   output.bytes(report.identity ? encode_cluster_identity(*report.identity)
                                : std::string());
+  output.varint(report.homes.size());
+  for (const auto& [id, address] : report.homes) {
+    output.bytes(id);
+    output.bytes(address);
+  }
   return bytes;
 }
 
@@ -76,6 +81,10 @@ result<generation_report> decode_generation_report(std::string_view bytes) {
     if (!identity)
       return identity.failure();
     report.identity = *std::move(identity);
+  }
+  for (auto count = input.count(); count > 0 && !input.failed(); --count) {
+    auto id = input.bytes();
+    report.homes[std::move(id)] = input.bytes();
   }
   if (input.failed() ||
       (report.identity && report.identity->id.generation != report.generation))

@@ -8,6 +8,7 @@
 #include "protocol/model/cluster_identity.hpp"
 #include "protocol/raft/configuration.hpp"
 
+#include <map>
 #include <optional>
 
 namespace praetor::raft {
@@ -26,12 +27,17 @@ void append_generation(node_id& recipient,
 /// Removes and returns it.
 std::optional<std::uint64_t> take_generation(node_id& recipient);
 
+/// An address at which each server has been seen running, by its ID. A server
+/// with that ID at another address may be a copy of its data directory.
+using server_homes = std::map<node_id, std::string>;
+
 /// What a server says about its log when another one asks.
 struct generation_report {
   node_id server;
   std::optional<std::uint64_t> generation = {}; // none: its log is empty
   /// Present once a leader has committed this generation.
   std::optional<model::cluster_identity> identity = {};
+  server_homes homes = {};
   bool operator==(const generation_report&) const = default;
 };
 
