@@ -3,12 +3,13 @@
 // Reads the tags that members publish: role, datacenter, ports.
 
 #include "actors/messages/server_list.hpp"
+#include "protocol/gossip/features.hpp"
 #include "protocol/gossip/member.hpp"
 
 namespace praetor::actors {
 
 /// See `server_record::generation_key`.
-inline constexpr const char* generation_tag = "gen";
+using gossip::generation_tag;
 
 /// An enrolled client agent publishes its `http::membership_proof`.
 inline constexpr const char* host_proof_tag = "host_proof";

@@ -44,14 +44,11 @@ void follow_upgrade(member_reconciler_ptr self) {
     const bool is_final =
         static_cast<gossip::feature_id>(i) == gossip::feature_id::release_0_7 &&
         newest->identity;
-    const auto day_ago = now - gossip::way_back_seconds;
-    if (is_final && watch.since() > std::max(day_ago, gossip::known_ever)) {
-      watch = gossip::feature_watch(std::max(day_ago, gossip::known_ever));
+    if (is_final
+            ? watch.end_way_back(now)
+            : knows_raft &&
+                  watch.observe(use_of(feature, servers, has_way_back), now))
       state.save_since(feature, watch.since());
-    } else if (!is_final && knows_raft &&
-               watch.observe(use_of(feature, servers, has_way_back), now)) {
-      state.save_since(feature, watch.since());
-    }
     // This server's own tag reaches the member list later.
     servers[state.node_name][feature.tag] = gossip::encode_since(watch.since());
     const auto use = use_of(feature, servers, has_way_back);

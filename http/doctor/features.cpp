@@ -37,6 +37,12 @@ std::vector<known_feature> features_of(const json::value& members,
   found.reserve(std::size(gossip::features));
   for (const auto& which : gossip::features)
     found.push_back({which, use_of(which, servers, has_way_back)});
+  auto& release =
+      found.at(static_cast<std::size_t>(gossip::feature_id::release_0_7));
+  release.is_final = !release.use.without.empty() &&
+                     std::ranges::any_of(servers, [](const auto& server) {
+                       return server.second.contains(gossip::generation_tag);
+                     });
   return found;
 }
 

@@ -15,6 +15,10 @@ inline constexpr std::uint64_t left_status = 3;
 struct known_feature {
   gossip::feature which;
   gossip::feature_use use;
+  /// It is used although servers lack it. Those receive no data.
+  bool is_final = false;
+
+  bool is_used(std::int64_t now) const { return is_final || use.is_on(now); }
 };
 
 /// One for each of `gossip::features`. `members` is the answer of

@@ -236,7 +236,7 @@ void add_leader_facts(const api_reader& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
   auto raft = fetch_path(api, raft_configuration_path);
-  for (const auto& [which, use] :
+  for (const auto& [which, use, is_final] :
        features_of(members, autopilot, raft ? *raft : json::value())) {
     if (use.without.empty() && !use.is_on(seconds_now()))
       facts.upgrade_seconds = use.from - seconds_now();

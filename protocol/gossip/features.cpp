@@ -36,6 +36,11 @@ bool feature_watch::observe(const feature_use& seen, std::int64_t now) {
   return true;
 }
 
+bool feature_watch::end_way_back(std::int64_t now) {
+  const auto latest = std::max(now - way_back_seconds, known_ever);
+  return std::exchange(since_, std::min(since_, latest)) > latest;
+}
+
 void add_feature_tags(tag_map& tags, const feature_watches& watches) {
   for (std::size_t i = 0; i < features.size(); ++i)
     tags[features[i].tag] = encode_since(watches[i].since());

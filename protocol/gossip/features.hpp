@@ -51,6 +51,10 @@ inline constexpr auto retired_features =
                             {.tag = "ft_pg", .file = "program_templates_since"},
                             {.tag = "ft_bp", .file = "backup_policy_since"}});
 
+/// A server has this tag once its cluster has an ID or was recovered. Either
+/// shuts 0.6.0 out, so the gate `release-0.7` then stays open.
+inline constexpr const char* generation_tag = "gen";
+
 /// The value of a server whose data began with the feature.
 inline constexpr std::int64_t known_ever = 1;
 /// How long an operator may go back.
@@ -79,6 +83,9 @@ public:
   /// Returns whether `since` has changed: the last server that lacked it was
   /// upgraded, or has left.
   bool observe(const feature_use& seen, std::int64_t now);
+  /// For a gate that cannot close again: ends the time for a rollback. Returns
+  /// whether `since` has changed.
+  bool end_way_back(std::int64_t now);
 
 private:
   std::int64_t since_ = known_ever;

@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import json
+import re
 import shutil
 import signal
 
@@ -215,6 +216,8 @@ def no_way_back(binary, home, released):
     away.launch().until_log("agent running!")
     until("a write", lambda: other.http("PUT", "/v1/kv/a", "1").status == 200)
     until_doctor_says(other, "older release: s0")
+    contains(other.cli("operator", "features").ok().out,
+             "yes, which shuts out the earlier release on s0")
     check(has_no_leader(away), "it follows a log that it cannot read")
     away.binary = binary
     away.restart()
@@ -281,6 +284,16 @@ def copy_of_failed(binary, home):
         and "another cluster" in others[0].cli("doctor").out), 90, 1)
     for server in others:
         server.put("/v1/kv/b", server.address)
+    # Each learns from the other where the original has run.
+    for server in others:
+        server.restart()
+        until("it has met the copy", lambda server=server: (
+            copy.cli("join", server.address)
+            and re.search("another cluster|stopped all service",
+                          server.cli("doctor").out)), 90, 1)
+        until("a write", lambda server=server: server.http(
+            "PUT", "/v1/kv/c", "1").status == 200)
+    for server in others:
         check("stopped serving" not in server.log(), server.log())
 
 

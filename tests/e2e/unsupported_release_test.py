@@ -2,6 +2,8 @@
 """A server shares no Raft log with one that is older than 0.6.0, because that
 would silently skip entries."""
 
+import time
+
 from cluster import Cluster, is_value
 from node import check, contains, equal, main, run, test, until
 
@@ -52,7 +54,11 @@ def waits(binary, home, old_release):
     last.launch()
     until("a new report", lambda: "EventMemberJoin" in first.log().rsplit(
         "EventMemberFailed", 1)[1])
-    check(not is_value(last, "b", b"1", "&stale"), "it has caught up")
+    # A follower of the leader would have the entry well within this time.
+    for number in range(20):
+        first.put("/v1/kv/c", str(number))
+        time.sleep(0.1)
+        check(not is_value(last, "b", b"1", "&stale"), "it has caught up")
     last.stop()
     upgrade(last, binary)
     until("the write", lambda: last.is_ready() and is_value(last, "a", b"3"))

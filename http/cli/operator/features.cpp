@@ -13,9 +13,12 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-std::string describe(const gossip::feature_use& use) {
+std::string describe(const doctor::known_feature& feature) {
+  const auto& use = feature.use;
   if (!use.without.empty()) {
-    std::string text = "no: an earlier release runs on";
+    std::string text = feature.is_final
+                           ? "yes, which shuts out the earlier release on"
+                           : "no: an earlier release runs on";
     for (const auto& name : use.without)
       text += (&name == &use.without.front() ? " " : ", ") + name;
     return text;
@@ -40,12 +43,12 @@ int operator_features(call& c) {
       return c.refuse("Error querying features: " + one->failure().text);
   std::vector<row> rows{{"Feature", "Used", "About"}};
   json::array all;
-  for (const auto& [which, use] :
-       doctor::features_of(*members, *autopilot, *raft)) {
-    rows.push_back({which.name, describe(use), which.about});
+  for (const auto& feature : doctor::features_of(*members, *autopilot, *raft)) {
+    const auto& [which, use, is_final] = feature;
+    rows.push_back({which.name, describe(feature), which.about});
     all.push_back(
         {{"Name", which.name},
-         {"Used", use.is_on(doctor::seconds_now())},
+         {"Used", feature.is_used(doctor::seconds_now())},
          {"From", use.without.empty() ? json::value(format_time(use.from))
                                       : json::value(nullptr)},
          {"Without", json::value_from(use.without)},
