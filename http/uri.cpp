@@ -14,11 +14,6 @@ namespace praetor::http {
 
 namespace {
 
-bool is_unreserved(char c) {
-  return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.' ||
-         c == '~';
-}
-
 bool decode(std::string_view text, bool plus_is_space, std::string& out) {
   if (text.find('%') == std::string_view::npos &&
       (!plus_is_space || text.find('+') == std::string_view::npos)) {
@@ -141,6 +136,11 @@ std::string encode_path(std::string_view path) {
     return is_unreserved(c) ||
            std::string_view("$&+,/:;=@").find(c) != std::string_view::npos;
   });
+}
+
+bool is_unreserved(char c) {
+  return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.' ||
+         c == '~';
 }
 
 std::string encode_query(std::string_view text) {

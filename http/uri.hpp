@@ -36,6 +36,9 @@ std::optional<target_parts> split_target(std::string_view target);
 /// Decodes %XX; nothing if an escape is broken. '+' stays a plus.
 std::optional<std::string> percent_decode(std::string_view text);
 
+/// Whether it needs no escape in any part of a URI (RFC 3986, section 2.3).
+bool is_unreserved(char c);
+
 /// Writes each other byte as '%' and two digits.
 std::string percent_encode(std::string_view text, bool (*is_kept)(char));
 

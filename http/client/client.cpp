@@ -298,13 +298,9 @@ api_response to_api_response(result<response> received) {
 }
 
 std::string client::url(const request& what) const {
-  auto host =
-      how_.socket_path.empty()
-          ? how_.host + how_.path_prefix
-          : percent_encode(how_.socket_path, [](char c) {
-              return is_letter(c) || is_digit(c) ||
-                     std::string_view("-_.~").find(c) != std::string_view::npos;
-            });
+  auto host = how_.socket_path.empty()
+                  ? how_.host + how_.path_prefix
+                  : percent_encode(how_.socket_path, is_unreserved);
   if (!what.target.empty())
     return how_.scheme + "://" + host + what.target;
   auto out = how_.scheme + "://" + host + encode_record_path(what.path) +
