@@ -387,7 +387,7 @@ void reply_as_client(dns_responder_ptr self, const dns_question& question,
   if (!is_fresh && is_too_old(state, state.memory->newest(), true))
     catch_up(self, question);
   else
-    answer_through_server(self, question, token, need);
+    meet_need(self, question, token, need);
 }
 
 void reply_to(dns_responder_ptr self, const dns_question& question,

@@ -23,9 +23,6 @@ namespace {
 // An instance's address may be the name of another service.
 constexpr std::size_t fetches_per_query_max = 8;
 
-// The records that were fetched for one query, by the name of their service.
-using fetched_services = std::map<std::string, view_content_ptr, std::less<>>;
-
 // A catalog for one query that has only the services which `find` returns.
 class partial_catalog final : public dns_view {
 public:
@@ -227,19 +224,15 @@ dns_need answer_from_records(dns_responder_state& state,
   return {};
 }
 
-void meet_need(dns_responder_ptr self, const dns_question& question,
-               const std::string& token, const dns_need& need,
-               fetched_services fetched);
-
 void send_fetch(dns_responder_ptr self, const std::string& key,
-                const waiting_queries& batch) {
+                waiting_queries&& batch) {
   auto& state = self->state;
   const auto& help = state.help;
-  auto done = [self, key, handlers = batch.handlers](
+  auto done = [self, key, handlers = std::move(batch.handlers)](
                   const remote_reply& reply, const view_snapshot* found) {
     if (auto next = self->state.fetches.extract(key); next.mapped()) {
       self->state.fetches[key] = nullptr;
-      send_fetch(self, key, *next.mapped());
+      send_fetch(self, key, std::move(*next.mapped()));
     }
     for (const auto& handle : handlers)
       handle(reply, found);
@@ -284,7 +277,7 @@ void fetch_records(dns_responder_ptr self, const dns_question& question,
         query});
   next->handlers.emplace_back(std::move(handle));
   if (is_first)
-    send_fetch(self, key, *std::exchange(next, nullptr));
+    send_fetch(self, key, std::move(*std::exchange(next, nullptr)));
 }
 
 // -- from packets -------------------------------------------------------------
@@ -341,6 +334,8 @@ void forward_query(dns_responder_ptr self, const dns_question& question,
           [](caf::error&) {}); // the node is stopping
 }
 
+} // namespace
+
 void meet_need(dns_responder_ptr self, const dns_question& question,
                const std::string& token, const dns_need& need,
                fetched_services fetched) {
@@ -362,17 +357,10 @@ void meet_need(dns_responder_ptr self, const dns_question& question,
     forward_query(self, question, std::move(query), need);
 }
 
-} // namespace
-
 dns_need answer_from_store(dns_responder_state& state,
                            const dns_question& question,
                            const std::string& token) {
   return answer_from_records(state, question, token, {});
-}
-
-void answer_through_server(dns_responder_ptr self, const dns_question& question,
-                           const std::string& token, const dns_need& need) {
-  meet_need(self, question, token, need, {});
 }
 
 } // namespace praetor::actors

@@ -6,6 +6,7 @@
 
 #include "actors/dns/dns_responder.hpp"
 #include "actors/lookups/store/service_need.hpp"
+#include "actors/lookups/views/view_content.hpp"
 
 namespace praetor::actors {
 
@@ -19,8 +20,12 @@ dns_need answer_from_store(dns_responder_state& state,
                            const dns_question& question,
                            const std::string& token);
 
+/// The records that were fetched for one query, by the name of their service.
+using fetched_services = std::map<std::string, view_content_ptr, std::less<>>;
+
 /// Gets what the query needs from a server, and responds.
-void answer_through_server(dns_responder_ptr self, const dns_question& question,
-                           const std::string& token, const dns_need& need);
+void meet_need(dns_responder_ptr self, const dns_question& question,
+               const std::string& token, const dns_need& need,
+               fetched_services fetched = {});
 
 } // namespace praetor::actors

@@ -31,7 +31,7 @@ struct hashed_token {
   static constexpr int refused_status = 401;
 
   std::string node_id = {};
-  std::string digest = {};                 // see `token_digest`
+  std::string digest = {};                 // see `notices::token_digest`
   std::uint32_t topic = 0;                 // of its notices; 0: unknown
   std::vector<std::string> witnesses = {}; // their secrets
 };

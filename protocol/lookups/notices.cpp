@@ -62,12 +62,42 @@ topic prefix_topic(std::string_view prefix) {
   return deepest;
 }
 
+topic query_topic(const model::read_query& query) {
+  using enum model::query_kind;
+  if (!query.peer.empty())
+    return topic::none;
+  switch (query.kind) {
+  case kv_get:
+    return key_topic(query.name);
+  case kv_list:
+  case kv_keys:
+    return prefix_topic(query.name);
+  case catalog_nodes:
+  case catalog_node:
+  case catalog_services:
+  case catalog_service:
+  case health_node:
+  case health_checks:
+  case health_service:
+    return catalog_topic(watched_by(query).topics.front());
+  case health_state: // a check that leaves one state enters another
+    return catalog_topic(model::topic::all_checks);
+  default:
+    return topic::none;
+  }
+}
+
 topic token_topic(std::string_view secret) {
   return topic_of(byte_reader(blake2b_256(secret)).u64(), false);
 }
 
 topic rules_topic() {
   return catalog_topic("rules:");
+}
+
+std::string token_digest(const std::string& node_id,
+                         const std::string& secret) {
+  return blake2b_256(node_id + secret).substr(0, token_digest_bytes);
 }
 
 void each_topic(const model::change_set& changes,

@@ -20,9 +20,17 @@ topic catalog_topic(std::string_view name);
 topic key_topic(std::string_view key);
 /// Covers all keys with this prefix, and possibly more.
 topic prefix_topic(std::string_view prefix);
+/// None unless the query is one of the lookups that agents keep current. Its
+/// result may depend on further topics; see `model::watched_by`.
+topic query_topic(const model::read_query& query);
 topic token_topic(std::string_view secret);
 /// Any policy, role or template.
 topic rules_topic();
+
+/// It is short enough not to be allocated.
+inline constexpr std::size_t token_digest_bytes = 15;
+/// Stands for the secret in the node's saved answers.
+std::string token_digest(const std::string& node_id, const std::string& secret);
 
 void each_topic(const model::change_set& changes,
                 const std::function<void(topic)>& visit);

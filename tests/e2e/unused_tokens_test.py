@@ -184,6 +184,18 @@ def no_witness(binary, home):
         restart(client)
 
 
+@test("a change that only a token with other rules has seen causes no error")
+def other_rules(binary, home):
+    acl = {**ACL, "tokens": {"initial_management": ROOT, "agent": ROOT}}
+    server, client = start(binary, home, acl=acl)
+    _, app = token_with(server, "app", ALL_NODES + ONLY_DB)
+    old = read_all(client, app, PATHS[:1])
+    move_instance(server)
+    new = read_all(client, AS_ROOT, PATHS[:1])
+    server.kill()  # usually before the other copy is refreshed
+    equal(read_all(client, app, PATHS[:1]) in (old, new), True)
+
+
 @test("a DNS token that is set after the restart is a witness")
 def late_dns_token(binary, home):
     acl = {**ACL, "tokens": {"initial_management": ROOT, "agent": ROOT}}

@@ -6,8 +6,10 @@
 // - A copy answers in place of a server only if a notice would have announced
 //   each change of it or its token, up to the newest index that any client of
 //   this host has seen or written.
-// - No copy answers, even in an outage, once a client has seen a later change
-//   of its topic.
+// - Once a client has seen a later change of its topic, a copy is behind, and
+// is
+//   read again at once. Until then it answers only in an outage, and not even
+//   then if a token with the same rules has seen that change.
 // - A copy that was not current when contact ended denies nothing.
 
 #include "actors/config/outage_settings.hpp"
@@ -153,8 +155,9 @@ public:
                                               const response_budget& budget,
                                               instant now);
   /// Whether a view may answer from the version that it has fetched.
+  /// `has_failed`: its last fetch has, so it marks its answers as outdated.
   bool allows(const stored_read& read, const view_snapshot& version, span age,
-              instant now);
+              bool has_failed, instant now);
   /// No view of a revoked host may answer. Returns the previous value.
   bool set_revoked(bool is_revoked);
   /// Moves the copy to the budget of views, and back.
@@ -227,7 +230,9 @@ private:
   bool has_running_watch(const stored_copy& copy) const;
   modify_index watched_through(const stored_copy& copy) const;
   instant known_at(const stored_copy& copy) const;
+  bool lacks_change(const stored_copy& copy, modify_index index) const;
   bool is_behind(const stored_copy& copy) const;
+  bool would_go_back(const stored_copy& copy) const;
   bool is_current(const stored_copy& copy, instant now) const;
   bool may_answer(stored_copy& copy, instant now);
   span accepted_age(const store_request& request) const;
@@ -270,9 +275,6 @@ private:
 
   // store_hashed.cpp
   bool can_refresh(const stored_copy& copy) const;
-  void note_stranding(stored_copy& copy);
-  void overtake_stranded(stored_copy& shown, modify_index index);
-  bool would_go_back(const stored_copy& copy) const;
   std::shared_ptr<const hashed_token> hashed_token_for(const stored_copy& copy,
                                                        instant now) const;
   bool accept_hashed(const stored_read& read, int status,

@@ -34,6 +34,25 @@ view_content_ptr packed_content(const http::rendered& head,
   return std::make_shared<const view_content>(std::move(packed));
 }
 
+modify_index topic_copies::seen_by(const token_state& token) const {
+  const auto found = seen_by_access.find(token.access());
+  return found == seen_by_access.end() ? 0 : found->second;
+}
+
+bool topic_copies::note_seen(const token_state& token, modify_index index) {
+  if (index <= seen_by(token))
+    return false;
+  // Rules come and go. Sweeping at twice the size takes constant time for each.
+  if (seen_by_access.size() > 2 * copies.size()) {
+    decltype(seen_by_access) used;
+    for (const auto* copy : copies)
+      used.emplace(copy->token->access(), seen_by(*copy->token));
+    seen_by_access = std::move(used);
+  }
+  seen_by_access[token.access()] = index;
+  return true;
+}
+
 stored_copy* copy_table::find(const token_state& token, std::string_view key) {
   auto found = copies_.find(key_buffer_.assign(token.digest).append(key));
   return found == copies_.end() ? nullptr : &found->second;

@@ -15,10 +15,16 @@ struct topic_copies {
   /// The newest change of the topic that a client has been shown.
   modify_index seen = 0;
   instant seen_at{};
+  /// The same for the tokens with each `token_state::access`.
+  std::unordered_map<std::uint64_t, modify_index> seen_by_access;
   modify_index fetched = 0; // see `answer_store::lags`
   /// Counts the events after which a copy that `lacks_witness` may have one.
   std::uint32_t witness_changes = 0;
-  bool has_refusals = false; // there may be such a copy, or a stranded one
+  bool has_refusals = false; // there may be such a copy
+
+  modify_index seen_by(const token_state& token) const;
+  /// Returns false if that access has seen this change before.
+  bool note_seen(const token_state& token, modify_index index);
 };
 
 /// When a copy is read again. The number makes it unique.
@@ -53,8 +59,6 @@ struct stored_copy {
   bool is_refreshing = false;
   bool has_failed = false;    // its last refresh
   bool lacks_witness = false; // see `hashed_token`
-  bool is_stranded = false;   // see `answer_store::note_stranding`
-  bool is_overtaken = false;  // so it must not count as stranded
   bool is_urgent = false;     // which queue `scheduled` is in
   std::uint8_t recent_reads = 0;
   instant read_at{};
@@ -62,7 +66,6 @@ struct stored_copy {
   std::optional<refresh_slot> scheduled;
   /// The generation of `rights` with which its token was offered as a witness.
   std::uint64_t witnessed = 0;
-  modify_index compared_at = 0; // see `answer_store::overtake_stranded`
 
   /// A view's blocking fetch would report a change; 0: there is none.
   std::uint64_t watch = 0;
@@ -80,7 +83,7 @@ struct stored_copy {
   std::uint32_t views = 0; // whose budget pays for it
 
   std::string_view key() const {
-    return full_key.substr(token_state::digest_bytes);
+    return full_key.substr(notices::token_digest_bytes);
   }
   copy_kind kind() const { return copy_kind{key().front()}; }
   model::record_set_ptr records() const {

@@ -1,6 +1,5 @@
 #include "actors/lookups/store/grant_table.hpp"
 
-#include "protocol/base/blake2b.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::actors {
@@ -10,11 +9,6 @@ namespace {
 constexpr std::size_t token_state_bytes = 384;
 
 } // namespace
-
-std::string token_digest(const std::string& node_id,
-                         const std::string& secret) {
-  return blake2b_256(node_id + secret).substr(0, token_state::digest_bytes);
-}
 
 const token_handle& grant_table::with_digest(const std::string& digest) {
   auto& token = by_digest_[digest];
@@ -30,7 +24,7 @@ const token_handle& grant_table::with_secret(const std::string& secret) {
     return *known->second;
   if (bytes_ >= sweep_bytes_)
     remove_unused();
-  const auto& token = with_digest(token_digest(node_id_, secret));
+  const auto& token = with_digest(notices::token_digest(node_id_, secret));
   if (token.use_count() > 1)
     has_news_ = token->has_news = true;
   token->is_anonymous = secret.empty();

@@ -29,10 +29,7 @@ struct copy_rights {
 struct stored_copy;
 
 struct token_state {
-  /// It is short enough not to be allocated.
-  static constexpr std::size_t digest_bytes = 15;
-
-  std::string digest;
+  std::string digest; // see `notices::token_digest`
   /// Unknown after a restart, until the token is used.
   std::optional<std::string> secret = {};
   notices::topic topic = notices::topic::none;
@@ -50,10 +47,9 @@ struct token_state {
   std::list<stored_copy*> copies = {}; // `copy_table` maintains it
 
   bool has_acls() const { return rights != token_grant::no_acls; }
+  /// Equal for tokens with the same rules, which see the same of any subject.
+  std::uint64_t access() const { return rights.value_or(token_grant::revoked); }
 };
-
-/// Stands for the secret in the node's saved answers.
-std::string token_digest(const std::string& node_id, const std::string& secret);
 
 using token_handle = std::shared_ptr<token_state>;
 

@@ -1,10 +1,7 @@
 #include "actors/lookups/store/service_forms.hpp"
 
 #include "actors/lookups/store/store_request.hpp"
-#include "actors/serving/rpc/forwarding.hpp"
 #include "http/pattern.hpp"
-#include "http/routes/router.hpp"
-#include "http/uri.hpp"
 #include "storage/state/views/list_store.hpp"
 
 namespace praetor::actors {
@@ -12,14 +9,8 @@ namespace praetor::actors {
 view_content_ptr select_form(const view_content& service,
                              const std::string& key,
                              const std::string& datacenter) {
-  auto request = request_of(http_request_for(key));
-  if (!http::read_target(request))
-    return nullptr;
-  http::node_context node;
-  node.datacenter = datacenter;
-  auto routed = http::dispatch(request, node, "");
-  auto* read = std::get_if<http::read_action>(&routed.what);
-  if (read == nullptr || read->form != http::read_form::plain)
+  auto read = read_action_for(key, datacenter);
+  if (!read || read->form != http::read_form::plain)
     return nullptr;
   auto& query = read->query;
   query.near.clear();

@@ -19,13 +19,15 @@ constexpr span outage_restart_time = std::chrono::hours(1);
 constexpr bool stored_copy::*flags[] = {
     &stored_copy::tells_consistency, &stored_copy::is_negative,
     &stored_copy::is_sample,         &stored_copy::has_aliases,
-    &stored_copy::is_wanted,         &stored_copy::is_spare,
-    &stored_copy::is_stranded};
+    &stored_copy::is_wanted,         &stored_copy::is_spare};
+// The next bit is set if the copy may answer although it is behind.
+constexpr std::uint64_t may_answer_bit = 1U << std::size(flags);
 
 // A copy whose content comes later in the file.
 struct saved_copy {
   std::string key;
   stored_copy fields = {};
+  bool may_answer = false;
   modify_index seen = 0;
   std::uint64_t content_number = 0;
 };
@@ -83,6 +85,7 @@ void read_token(byte_reader& input, token_state& token, instant encoded_at) {
 void read_fields(byte_reader& input, saved_copy& saved, instant encoded_at) {
   auto& copy = saved.fields;
   auto bits = input.varint();
+  saved.may_answer = (bits & may_answer_bit) != 0;
   for (auto flag : flags)
     copy.*flag = std::exchange(bits, bits / 2) % 2 == 1;
   copy.was_current = input.boolean();
@@ -107,12 +110,11 @@ void restore(stored_copy& copy, const saved_copy& saved) {
   copy.read_at = fields.read_at;
   copy.was_current = fields.was_current;
   copy.is_unverified = true;
-  // The file does not say which token has seen newer data.
-  copy.is_overtaken = !copy.is_stranded && copy.through < saved.seen;
-  if (copy.topic) {
-    copy.topic->seen = std::max(copy.topic->seen, saved.seen);
-    copy.topic->has_refusals |= copy.is_stranded;
-  }
+  if (copy.topic == nullptr)
+    return;
+  copy.topic->seen = std::max(copy.topic->seen, saved.seen);
+  if (!saved.may_answer && copy.through < saved.seen)
+    copy.topic->note_seen(*copy.token, copy.through + 1);
 }
 
 } // namespace
@@ -155,7 +157,7 @@ void answer_store::encode(std::string& bytes, instant now) {
     output.svarint(expiry == instant::max() ? 0 : (expiry - now).count());
     output.svarint((now - known_at(copy)).count());
     output.u64(static_cast<std::uint64_t>(copy.share));
-    std::uint64_t bits = 0;
+    auto bits = would_go_back(copy) ? 0 : store_format::may_answer_bit;
     for (std::uint64_t bit = 1; auto flag : store_format::flags)
       bits += std::exchange(bit, 2 * bit) * (copy.*flag ? 1 : 0);
     output.varint(bits);
@@ -184,12 +186,13 @@ bool answer_store::decode_copies(byte_reader& input, instant encoded_at,
   using namespace store_format;
   std::vector<saved_copy> decoded;
   for (auto key = input.bytes(); !key.empty(); key = input.bytes()) {
-    if (key.size() <= token_state::digest_bytes)
+    if (key.size() <= notices::token_digest_bytes)
       return false;
-    decoded.push_back({key.substr(token_state::digest_bytes)});
+    decoded.push_back({key.substr(notices::token_digest_bytes)});
     auto& saved = decoded.back();
     auto& copy = saved.fields;
-    copy.token = grants_.with_digest(key.substr(0, token_state::digest_bytes));
+    copy.token =
+        grants_.with_digest(key.substr(0, notices::token_digest_bytes));
     read_token(input, *copy.token, encoded_at);
     copy.token->through = state_index_;
     copy.rights.generation = copy.token->generation;

@@ -4,63 +4,10 @@
 
 namespace praetor::actors {
 
-namespace {
-
-// Servers report filtering neither to the anonymous token nor by DNS, nor in a
-// sample, whose service is never empty.
-bool is_hidden_by_acls(const stored_copy& copy) {
-  if (!copy.content || !copy.is_negative)
-    return false;
-  const auto& response = *copy.content->response();
-  return response.status == 403 || copy.token->is_anonymous ||
-         copy.kind() == copy_kind::dns || copy.is_sample ||
-         std::ranges::count(response.headers,
-                            "X-Consul-Results-Filtered-By-ACLs",
-                            &http::header::name) > 0;
-}
-
-} // namespace
-
 // Without notices, a copy is refreshed only with its token's secret.
 bool answer_store::can_refresh(const stored_copy& copy) const {
   return copy.token->secret || (copy.topic && copy.kind() != copy_kind::dns &&
                                 !copy.lacks_witness && notices_.is_supported());
-}
-
-// A copy that no server would refresh cannot catch up with other tokens, which
-// may have seen no more than an empty result. So it answers regardless of them.
-void answer_store::note_stranding(stored_copy& copy) {
-  if (can_refresh(copy) || !copy.topic || copy.kind() == copy_kind::dns ||
-      copy.is_overtaken || std::exchange(copy.is_stranded, true))
-    return;
-  copy.topic->has_refusals = true;
-  // The refresh that ends this state is due even if nothing changes.
-  settle(copy);
-  copy.is_unverified = true;
-  note_change(copy, unsaved_change::content);
-}
-
-// What a token has seen does count for all tokens with the same permissions.
-void answer_store::overtake_stranded(stored_copy& shown, modify_index index) {
-  auto& topic = *shown.topic;
-  if (!topic.has_refusals || std::exchange(shown.compared_at, index) == index)
-    return;
-  const auto& rights = shown.token->rights;
-  topic.has_refusals = false;
-  for (auto* other : topic.copies) {
-    if (other->is_stranded && other->through < index &&
-        (other->token == shown.token ||
-         (rights && other->token->rights == rights))) {
-      other->is_stranded = false;
-      other->is_overtaken = true;
-      note_change(*other, unsaved_change::content);
-    }
-    topic.has_refusals |= other->is_stranded || other->lacks_witness;
-  }
-}
-
-bool answer_store::would_go_back(const stored_copy& copy) const {
-  return !copy.is_stranded && is_behind(copy);
 }
 
 std::shared_ptr<const hashed_token>
@@ -100,7 +47,6 @@ bool answer_store::accept_hashed(const stored_read& read, int status,
 }
 
 // Only a new token or new permissions can make a difference to a refusal.
-// Until a server has refused the token as a witness, its data counts for all.
 void answer_store::note_witness(stored_copy& copy, instant now) {
   const auto generation = copy.rights.generation;
   if (!copy.topic || !copy.token->secret ||
@@ -108,15 +54,11 @@ void answer_store::note_witness(stored_copy& copy, instant now) {
     return;
   auto& topic = *copy.topic;
   ++topic.witness_changes;
-  if (!topic.has_refusals)
+  if (!std::exchange(topic.has_refusals, false))
     return;
-  const bool has_no_data = is_hidden_by_acls(copy);
   for (auto* other : topic.copies)
-    if (other->lacks_witness || other->is_stranded) {
-      other->lacks_witness = false;
-      other->is_stranded = other->is_stranded && has_no_data;
+    if (std::exchange(other->lacks_witness, false))
       review(*other, now);
-    }
 }
 
 void answer_store::set_dns_token(const std::string& token) {

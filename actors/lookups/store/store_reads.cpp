@@ -127,14 +127,28 @@ instant answer_store::known_at(const stored_copy& copy) const {
 }
 
 // A huge service changes all the time, so its sample would never answer.
-bool answer_store::is_behind(const stored_copy& copy) const {
-  return copy.topic && copy.through < copy.topic->seen &&
+bool answer_store::lacks_change(const stored_copy& copy,
+                                modify_index index) const {
+  return copy.through < index &&
          !(copy.is_sample && copy.kind() == copy_kind::service) &&
-         known_through(copy) < copy.topic->seen &&
-         !(outage_start_ && watched_through(copy) >= copy.topic->seen);
+         known_through(copy) < index &&
+         !(outage_start_ && watched_through(copy) >= index);
+}
+
+bool answer_store::is_behind(const stored_copy& copy) const {
+  return copy.topic && lacks_change(copy, copy.topic->seen);
+}
+
+// A token with other rules may have seen no more than an empty result, which
+// must not turn this token's answer into an error.
+bool answer_store::would_go_back(const stored_copy& copy) const {
+  return is_behind(copy) &&
+         lacks_change(copy, copy.topic->seen_by(*copy.token));
 }
 
 bool answer_store::is_current(const stored_copy& copy, instant now) const {
+  if (is_behind(copy))
+    return false;
   if (!heard_at_ && copy.was_current)
     return true;
   // An agent that holds no request notices an outage only with its next one.
@@ -178,8 +192,7 @@ bool answer_store::answers_dns(stored_copy& copy, local_use use, instant now) {
 
 stored_copy* answer_store::service_copy(const token_state& token,
                                         std::string_view name) {
-  std::string key(1, static_cast<char>(copy_kind::service));
-  return copies_.find(token, key.append(name));
+  return copies_.find(token, service_key(name));
 }
 
 found_service answer_store::find_service(const std::string& token,
@@ -349,7 +362,7 @@ stored_copy* answer_store::best_copy(const token_state& token,
   consider(request.key);
   if (request.about.is_service &&
       (!best || best->is_sample || !is_current(*best, now))) {
-    consider(static_cast<char>(copy_kind::service) + request.service);
+    consider(service_key(request.service));
     if (!best || best->is_sample || !is_current(*best, now))
       consider(health_key(request.service));
   }

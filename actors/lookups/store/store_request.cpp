@@ -1,14 +1,17 @@
 #include "actors/lookups/store/store_request.hpp"
 
+#include "actors/serving/rpc/forwarding.hpp"
 #include "dns/query.hpp"
 #include "dns/replay.hpp"
 #include "http/intention_policy.hpp"
 #include "http/options.hpp"
 #include "http/record_path.hpp"
+#include "http/routes/router.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/append.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/views/list_source.hpp"
 
 namespace praetor::actors {
 
@@ -16,50 +19,6 @@ namespace store_keys {
 namespace {
 
 constexpr std::string_view health_path = "/v1/health/service/";
-constexpr std::string_view key_path = "/v1/kv/";
-
-struct catalog_route {
-  std::string_view path;
-  std::string (*topic)(const std::string& name);
-  bool is_list;
-  bool has_exact_filters; // which then refer to no other topic
-};
-
-template <const char* const& Topic>
-std::string fixed(const std::string& /*name*/) {
-  return Topic;
-}
-
-constexpr catalog_route catalog_routes[] = {
-    {health_path, model::topic::service, true, true},
-    {"/v1/catalog/service/", model::topic::service, true, true},
-    {"/v1/catalog/services", fixed<model::topic::all_services>, false, false},
-    {"/v1/catalog/nodes", fixed<model::topic::all_nodes>, true, true},
-    {"/v1/catalog/node/", model::topic::node, false, true},
-    {"/v1/catalog/node-services/", model::topic::node, false, true},
-    {"/v1/health/node/", model::topic::node_checks, false, true},
-    {"/v1/health/checks/", model::topic::service_checks, true, false},
-    {"/v1/health/state/", fixed<model::topic::all_checks>, true, false}};
-
-// How the parameters of a request affect its subject.
-struct parameter_kinds {
-  bool is_foreign = false;
-  bool has_filter = false;
-  bool has_unknown = false;
-  bool is_prefix = false;
-
-  void add(std::string_view name, std::string_view value) {
-    if (name == "dc" || name == "peer" || name == "sameness-group")
-      is_foreign = is_foreign || !value.empty();
-    else if (name == "filter" || name == "node-meta")
-      has_filter = true;
-    else if (name == "recurse" || name == "keys")
-      is_prefix = true;
-    else if (name != "passing" && name != "tag" && name != "raw" &&
-             name != "pretty" && name != "separator")
-      has_unknown = true;
-  }
-};
 
 // Returns false for a parameter that selects data.
 bool read_option(std::string_view name, const std::string& value,
@@ -91,46 +50,37 @@ bool is_set_flag(std::string_view name, std::string_view value) {
 
 // A node can also be found by the beginning of its ID, which has no topic.
 bool may_be_node_id(std::string_view name) {
-  return name.find_first_not_of("0123456789abcdef-") == std::string_view::npos;
+  return name.find_first_not_of("0123456789abcdefABCDEF-") ==
+         std::string_view::npos;
 }
 
-void set_subject(std::string_view path, parameter_kinds parameters,
-                 store_request& stored) {
-  if (parameters.is_foreign)
-    return;
+void set_subject(const http::read_action& read, store_request& stored) {
+  using enum model::query_kind;
+  const auto& query = read.query;
   auto& about = stored.about;
-  auto name_after = [&](std::string_view prefix) {
-    return http::percent_decode(path.substr(prefix.size())).value_or("");
-  };
-  if (path.starts_with(key_path)) {
-    const auto key = name_after(key_path);
-    about.is_key_prefix = parameters.is_prefix;
-    about.topic = parameters.is_prefix ? notices::prefix_topic(key)
-                                       : notices::key_topic(key);
-    about.is_exact = !parameters.has_unknown && !key.starts_with('/');
+  if (read.form == http::read_form::plain)
+    about.topic = notices::query_topic(query);
+  if (about.topic == notices::topic::none)
     return;
-  }
-  for (const auto& route : catalog_routes) {
-    if (!path.starts_with(route.path))
-      continue;
-    auto name = model::fold(name_after(route.path));
-    about.topic = notices::catalog_topic(route.topic(name));
-    about.is_exact =
-        !parameters.has_unknown &&
-        (route.has_exact_filters || !parameters.has_filter) &&
-        (route.topic != model::topic::node || !may_be_node_id(name));
-    about.is_list = route.is_list && about.is_exact;
-    about.is_service = route.topic == model::topic::service;
-    if (about.is_service)
-      stored.service = std::move(name);
-    return;
-  }
+  // The notices of a service include the changes of its checks.
+  about.is_service =
+      query.kind == health_service || query.kind == catalog_service;
+  about.is_exact = query.near.empty() && !merges_central_config(query) &&
+                   (about.is_service || about.has_key_values ||
+                    watched_by(query).topics.size() == 1) &&
+                   (query.kind != catalog_node || !may_be_node_id(query.name));
+  about.is_list =
+      about.is_exact && !about.has_key_values && storage::is_listable(query);
+  about.is_key_prefix = query.kind == kv_list || query.kind == kv_keys;
+  if (about.is_service)
+    stored.service = model::fold(query.name);
 }
 
 } // namespace
 } // namespace store_keys
 
 std::optional<store_request> store_request_of(const remote_request& request,
+                                              const http::read_action* read,
                                               std::string_view datacenter) {
   const auto& policy = policy_of(request);
   const bool is_lookup =
@@ -165,18 +115,17 @@ std::optional<store_request> store_request_of(const remote_request& request,
   if (parameters.size() > 1)
     std::ranges::stable_sort(
         parameters, {}, [](auto& pair) -> auto& { return pair.first; });
-  store_keys::parameter_kinds kinds;
   for (const auto& [name, value] : parameters) {
     if (name == "delta") // its response depends on the client's index
       return std::nullopt;
     if (store_keys::read_option(name, value, stored) ||
         (name == "dc" && value == datacenter))
       continue;
-    kinds.add(name, value);
     key.bytes(name);
     key.bytes(store_keys::is_set_flag(name, value) ? "" : value);
   }
-  store_keys::set_subject(path, kinds, stored);
+  if (read)
+    store_keys::set_subject(*read, stored);
   if (request.copy == copy_use::kept)
     stored.max_age = span::min();
   else if (request.copy == copy_use::accepted && stored.max_age < span{})
@@ -217,7 +166,7 @@ std::optional<store_request> store_request_of(std::string_view dns_query,
 }
 
 store_request service_request(const std::string& name) {
-  return {static_cast<char>(copy_kind::service) + name,
+  return {service_key(name),
           {},
           {.topic = notices::catalog_topic(model::topic::service(name)),
            .is_exact = true,
@@ -225,6 +174,10 @@ store_request service_request(const std::string& name) {
            .is_list = true,
            .can_refetch = true},
           name};
+}
+
+std::string service_key(std::string_view name) {
+  return std::string(1, static_cast<char>(copy_kind::service)).append(name);
 }
 
 std::string health_key(const std::string& name) {
@@ -256,6 +209,18 @@ remote_request http_request_for(std::string_view key) {
   return request;
 }
 
+std::optional<http::read_action>
+read_action_for(std::string_view key, const std::string& datacenter) {
+  auto request = request_of(http_request_for(key));
+  if (request.method_text != "GET" || !http::read_target(request))
+    return std::nullopt;
+  http::node_context node;
+  node.datacenter = datacenter;
+  auto routed = http::dispatch(request, node, "");
+  auto* read = std::get_if<http::read_action>(&routed.what);
+  return read ? std::optional(std::move(*read)) : std::nullopt;
+}
+
 std::optional<store_request> store_request_for(const std::string& key,
                                                const dns::settings& rules) {
   std::optional<store_request> stored;
@@ -267,7 +232,9 @@ std::optional<store_request> store_request_for(const std::string& key,
   } else if (kind == copy_kind::http) {
     auto request = http_request_for(key);
     request.copy = copy_use::kept;
-    stored = store_request_of(request, rules.datacenter);
+    const auto read = read_action_for(key, rules.datacenter);
+    stored =
+        store_request_of(request, read ? &*read : nullptr, rules.datacenter);
   }
   return stored && stored->key == key ? stored : std::nullopt;
 }

@@ -3,6 +3,7 @@
 // Which requests the store keeps, under which key, and what they accept.
 
 #include "actors/messages/remote.hpp"
+#include "http/read_action.hpp"
 #include "protocol/lookups/notices.hpp"
 
 namespace praetor::actors {
@@ -14,7 +15,7 @@ enum class copy_kind : char {
   dns = 'd', // a response that no service's records can replace
 };
 
-/// What a key is about. Copies with the same topic must not contradict another.
+/// What a key is about.
 struct subject {
   notices::topic topic = notices::topic::none; // none: its copy is polled
   bool is_exact = false; // a notice announces each change of the response
@@ -45,17 +46,22 @@ struct store_request {
   copy_kind kind() const { return copy_kind{key.front()}; }
 };
 
-/// Nothing if the response is not to be kept.
+/// Nothing if the response is not to be kept. `read` is what the router has
+/// made of the request, if that reads this datacenter's state.
 std::optional<store_request> store_request_of(const remote_request& request,
+                                              const http::read_action* read,
                                               std::string_view datacenter);
 std::optional<store_request> store_request_of(std::string_view dns_query,
                                               const dns::settings& rules);
 store_request service_request(const std::string& name);
+std::string service_key(std::string_view name);
 /// The key of /v1/health/service/NAME without parameters.
 std::string health_key(const std::string& name);
 
 /// These rebuild a request from its key. The target ends with '?' or '&'.
 remote_request http_request_for(std::string_view key);
+std::optional<http::read_action> read_action_for(std::string_view key,
+                                                 const std::string& datacenter);
 std::optional<store_request> store_request_for(const std::string& key,
                                                const dns::settings& rules);
 

@@ -118,16 +118,18 @@ void answer_store::show(stored_copy& shown, modify_index index, instant now) {
     shown_prefixes_ = std::max(shown_prefixes_, index);
   if (topic == nullptr || about.is_key_prefix)
     return;
-  if (index > topic->seen) {
-    topic->seen = index;
-    topic->seen_at = now;
-    for (auto* copy : topic->copies)
-      if (copy->through < index) {
-        note_change(*copy, unsaved_change::content);
-        review(*copy, now);
-      }
-  }
-  overtake_stranded(shown, index); // last, because a review can strand a copy
+  // The file says which copies would go back.
+  if (topic->note_seen(*shown.token, index) && topic->copies.size() > 1)
+    note_change(shown, unsaved_change::content);
+  if (index <= topic->seen)
+    return;
+  topic->seen = index;
+  topic->seen_at = now;
+  for (auto* copy : topic->copies)
+    if (copy->through < index) {
+      note_change(*copy, unsaved_change::content);
+      review(*copy, now);
+    }
 }
 
 void answer_store::set_content(stored_copy& copy, const store_request& request,
@@ -208,7 +210,6 @@ stored_copy* answer_store::put(const stored_read& read, view_snapshot& fetched,
   copy.through = fetched.through;
   copy.confirmed_at = confirmation_time(read, source, watches_confirmed_);
   copy.is_outdated = copy.has_failed = copy.was_current = false;
-  copy.is_stranded = copy.is_overtaken = false;
   // The result may be from just before the change of the permissions.
   copy.is_unverified =
       read.generation != fetched.rights.generation || outage_start_.has_value();
@@ -406,20 +407,26 @@ void answer_store::note_shown(modify_index index) {
 }
 
 // One restore can cause a second reset after some copies have the restored
-// data. Their order is lost here, so a copy that is behind any other stays so.
+// data. Their indexes are lost here, so these two numbers keep their order.
 void answer_store::reset_indexes() {
-  constexpr modify_index before_reset = 1;
+  constexpr modify_index seen_by_access = 1;
+  constexpr modify_index seen_by_host = 2;
   copies_.each([&](stored_copy& copy) {
     settle(copy);
     copy.watched_through = watched_through(copy);
     copy.watch = 0; // it may wait for an index that the servers have lost
   });
   copies_.each([&](stored_copy& copy) {
-    if (copy.topic && !copy.about.is_key_prefix)
-      copy.topic->seen = std::max(copy.topic->seen, copy.changed_at);
+    if (!copy.topic || copy.about.is_key_prefix)
+      return;
+    copy.topic->seen = std::max(copy.topic->seen, copy.changed_at);
+    copy.topic->note_seen(*copy.token, copy.changed_at);
   });
   copies_.each([&](stored_copy& copy) {
-    copy.through = is_behind(copy) ? 0 : before_reset;
+    if (would_go_back(copy))
+      copy.through = 0;
+    else
+      copy.through = is_behind(copy) ? seen_by_access : seen_by_host;
     copy.changed_at = copy.watched_through = 0;
     copy.is_outdated = true;
     copy.refreshed_at = instant::min();
@@ -427,7 +434,10 @@ void answer_store::reset_indexes() {
   });
   copies_.each([&](stored_copy& copy) {
     if (copy.topic) {
-      copy.topic->seen = std::min(copy.topic->seen, before_reset);
+      copy.topic->seen = std::min(copy.topic->seen, seen_by_host);
+      if (copy.topic->copies.front() == &copy)
+        for (auto& [access, seen] : copy.topic->seen_by_access)
+          seen = std::min(seen, seen_by_access);
       copy.topic->fetched = 0;
     }
   });

@@ -43,8 +43,8 @@ std::size_t size_of(const view_content& content) {
   return response.body ? response.body->size() : 0;
 }
 
-// A copy that is behind what its host has seen cannot answer in an outage, so
-// it is read again at once. This bounds that cost for a topic that keeps
+// A copy that is behind what its host has seen is of little use in an outage,
+// so it is read again at once. This bounds that cost for a topic that keeps
 // changing: the more copies it has, the fewer reads they get together.
 span catch_up_spacing(const stored_copy& copy, std::size_t agents) {
   const auto copies =
@@ -168,7 +168,6 @@ void answer_store::unschedule(stored_copy& copy) {
 // Call this whenever anything about the copy may have changed.
 void answer_store::review(stored_copy& copy, instant now) {
   const auto& token = *copy.token;
-  note_stranding(copy);
   const bool has_view =
       copy.watch != 0 || now < copy.watched_at + store_timing::watch_pause;
   if (copy.is_wanted && copy.content && copy.topic && !copy.is_outdated &&

@@ -54,7 +54,7 @@ answer_store::complete_fetch(const stored_read* read, const remote_reply& reply,
 }
 
 bool answer_store::allows(const stored_read& read, const view_snapshot& version,
-                          span age, instant now) {
+                          span age, bool has_failed, instant now) {
   const std::scoped_lock lock(mutex_);
   if (is_revoked_ || !grants_.may_serve(*read.token, version.rights, age, now))
     return false;
@@ -65,7 +65,8 @@ bool answer_store::allows(const stored_read& read, const view_snapshot& version,
     return true;
   const auto* copy = copies_.find(*read.token, request.key);
   return copy && copy->content && copy->content->equals(*version.content) &&
-         !would_go_back(*copy);
+         !(has_failed && outage_start_ ? would_go_back(*copy)
+                                       : is_behind(*copy));
 }
 
 bool answer_store::set_revoked(bool is_revoked) {

@@ -9,6 +9,11 @@
 // sent after the client's request arrived. That fetch is a valid execution of
 // the client's own request, so consistency modes and ACLs keep their meaning. A
 // cached view also responds from its snapshot, and reports the snapshot's age.
+//
+// In an outage, the reply to a fetch is the store's copy, if the request's
+// consistency mode accepts that. While no server responds, `server_client`
+// holds a shared fetch whose index is that of the copy until its wait ends, so
+// a blocking query keeps blocking. It sends the fetch when a server returns.
 
 #include "actors/lookups/store/answer_store.hpp"
 #include "actors/lookups/views/view_query.hpp"

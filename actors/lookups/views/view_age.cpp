@@ -7,13 +7,8 @@ namespace praetor::actors {
 
 agent_view::agent_view(view_context& context, view_query query, instant now)
     : context_(context), query_(std::move(query)), last_used_(now) {
-  auto request = query_.request;
-  request.copy = is_cached() ? copy_use::accepted : copy_use::if_lookup;
-  if (auto kept =
-          store_request_of(request, store().settings().dns.datacenter)) {
-    kept->is_internal = kept->is_internal || query_.is_for_proxy;
-    stored_ = stored_read{*std::move(kept)};
-  }
+  if (auto lookup = std::exchange(query_.lookup, std::nullopt))
+    stored_ = stored_read{*std::move(lookup)};
 }
 
 request_plan agent_view::plan_fetch(std::uint64_t ticket, modify_index index,
@@ -56,7 +51,7 @@ span agent_view::poll_interval() const {
 
 bool agent_view::is_readable(instant now) const {
   return snapshot_.content && stored_ &&
-         store().allows(*stored_, snapshot_, age(now), now);
+         store().allows(*stored_, snapshot_, age(now), is_failing_, now);
 }
 
 bool agent_view::is_fresh_for(const http::cache_limits& limits,

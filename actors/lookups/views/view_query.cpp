@@ -127,11 +127,6 @@ std::string fetch_target(const http::request& request,
   return target;
 }
 
-bool verifies_token(const http::request& request) {
-  return request.policy().cache != http::cache_rule::polled &&
-         !request.policy().has(http::trait::any_token);
-}
-
 bool may_use_view(const http::action& action) {
   if (auto* read = std::get_if<http::read_action>(&action))
     return read->options.cached || read->options.index > 0;

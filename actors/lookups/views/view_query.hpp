@@ -2,7 +2,7 @@
 
 // A request for a view, and which HTTP requests are such requests.
 
-#include "actors/messages/remote.hpp"
+#include "actors/lookups/store/store_request.hpp"
 #include "http/action.hpp"
 #include "protocol/base/fair/client_id.hpp"
 
@@ -30,7 +30,8 @@ struct view_query {
   bool allows_stale = false;
   /// Filled in only after a cache miss; see `fetch_target`.
   remote_request request;
-  client_id client{}; // set only after a cache miss
+  std::optional<store_request> lookup = {}; // likewise; missing if none is kept
+  client_id client{};                       // likewise
   /// Identifies an anonymous client together with the path that it reads.
   std::optional<client_id> anonymous_path = {};
   update_listener on_update = {}; // see `api_request`
@@ -47,10 +48,6 @@ std::optional<view_query> view_query_of(const http::request& request,
 /// Has neither index nor wait, and ends with '?' or '&'.
 std::string fetch_target(const http::request& request,
                          const http::node_context& node, view_mode mode);
-
-/// False if the endpoint may succeed with a token that does not exist, so that
-/// its views must be charged to an address.
-bool verifies_token(const http::request& request);
 
 /// A cheap test that rules out most requests before `view_query_of`.
 bool may_use_view(const http::action& action);

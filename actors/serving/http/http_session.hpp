@@ -206,6 +206,14 @@ bool activate_in_process(http_session_state& session,
 void respond_in_process(io::byte_stream& stream, const http::rendered& response,
                         const http::read_source* source);
 
+/// The client's own token, or that of the agent for those without one.
+std::string token_for(const http_services& services,
+                      const http::request& asked);
+
+/// With a ticket of its own.
+remote_request to_remote(const http_services& services,
+                         const http::request& asked);
+
 // -- view_requests.cpp --------------------------------------------------------
 // The HTTP requests that the agent's views serve instead of a server.
 

@@ -4,11 +4,22 @@
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
+#include "actors/transport/reply_parts.hpp"
+#include "http/doctor/marker.hpp"
+#include "http/intention_policy.hpp"
+#include "http/options.hpp"
+#include "http/read_action.hpp"
 
 namespace praetor::actors {
 namespace {
 
 using forward_relay = request_stage::forwarded::relay;
+
+// Those that the routes read, and what names the trace.
+constexpr std::string_view forwarded_headers[] = {
+    "Accept",     "Cache-Control",       "Last-Event-ID",
+    trace_header, http::transfer_header, http::doctor::marker_header};
+constexpr const char* token_header = "X-Consul-Token";
 
 // Marks the active request as forwarded and returns its RPC form.
 remote_request begin_forwarding(http_session_ptr self, forward_relay via) {
@@ -47,6 +58,46 @@ void send_remote_reply(http_session_ptr self, const remote_reply& reply) {
 }
 
 } // namespace
+
+std::string token_for(const http_services& services,
+                      const http::request& asked) {
+  auto given = http::token_of(asked);
+  return given.empty() && services.tokens ? services.tokens->now()->user
+                                          : given;
+}
+
+remote_request to_remote(const http_services& services,
+                         const http::request& asked) {
+  remote_request made;
+  made.ticket = services.next_ticket();
+  made.node = services.node_context->node_name;
+  made.method = asked.method_text;
+  made.target = asked.target;
+  // The server does not know this agent's setting.
+  if (auto& node = *services.node_context;
+      http::uses_discovery_max_stale(asked, node))
+    made.target +=
+        (asked.target.find('?') == std::string::npos ? "?" : "&") +
+        ("max_stale=" + std::to_string(node.discovery_max_stale.count()) +
+         "ns");
+  made.policy = &asked.policy();
+  constexpr std::size_t usual_headers = 7;
+  made.headers.reserve(usual_headers);
+  for (auto name : forwarded_headers)
+    if (auto* value = asked.find_header(name))
+      made.headers.push_back({std::string(name), std::string(*value)});
+  if (auto token = token_for(services, asked); !token.empty())
+    made.headers.push_back({token_header, std::move(token)});
+  made.headers.push_back({takes_parts_header, "1"});
+  if (services.has_no_state &&
+      services.node_context->intentions_deny_by_default)
+    made.headers.push_back({http::intention_policy_header, "deny"});
+  if (services.node_context->translate_wan_addresses)
+    made.headers.push_back(
+        {http::lan_datacenter_header, services.node_context->datacenter});
+  made.body = asked.body;
+  return made;
+}
 
 void redirect_to_leader(http_session_ptr self) {
   call_relay(self, self->state.services->cluster,

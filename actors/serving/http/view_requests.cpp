@@ -7,6 +7,7 @@
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/serving/views/view_stamp.hpp"
 #include "http/options.hpp"
 
 #include <caf/send.hpp>
@@ -71,7 +72,7 @@ bool is_anonymous(const http_services& services, const http::request& request) {
 
 // Completes the request that the view sends to the servers.
 void add_fetch_details(http_session_state& session, const open_request& call,
-                       view_query& query) {
+                       const http::action& action, view_query& query) {
   auto& services = *session.services;
   auto rpc = to_remote(services, *session.active().request);
   rpc.target = fetch_target(*session.active().request, *services.node_context,
@@ -88,6 +89,13 @@ void add_fetch_details(http_session_state& session, const open_request& call,
     leave_for_node(call, services, rpc.headers);
   else
     leave(call, services, tracing::part::wait);
+  const bool is_cached = query.mode != view_mode::shared;
+  rpc.copy = is_cached ? copy_use::accepted : copy_use::if_lookup;
+  query.lookup = store_request_of(rpc, std::get_if<http::read_action>(&action),
+                                  services.node_context->datacenter);
+  if (query.lookup && query.is_for_proxy)
+    query.lookup->is_internal = true;
+  rpc.copy = copy_use::if_lookup;
   query.request = std::move(rpc);
   query.on_update = session.active().on_update;
 }
@@ -121,7 +129,7 @@ bool serve_from_view(http_session_state& session, const open_request& call,
     send_view_result(session, call, query->key, *hit);
     return true;
   }
-  add_fetch_details(session, call, *query);
+  add_fetch_details(session, call, action, *query);
   // Clients that use the agent's default token are told apart by address.
   query->client = call.client(services.access && verifies_token(received)
                                   ? http::token_of(received)
@@ -155,9 +163,12 @@ void count_failed_rpc(const http_services& services,
 bool serve_through_store(http_session_state& session, const open_request& call,
                          remote_request& rpc, const http::routed* routed) {
   const auto& services = *session.services;
-  auto kept = services.store
-                  ? store_request_of(rpc, services.node_context->datacenter)
-                  : std::nullopt;
+  const auto* read =
+      routed ? std::get_if<http::read_action>(&routed->what) : nullptr;
+  auto kept =
+      services.store
+          ? store_request_of(rpc, read, services.node_context->datacenter)
+          : std::nullopt;
   if (!kept)
     return false;
   auto fetch = std::make_shared<store_fetch>();

@@ -2,7 +2,6 @@
 
 #include "actors/base/client_memory.hpp"
 #include "actors/base/sender.hpp"
-#include "actors/lookups/store/store_request.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/clients/throttle.hpp"
 #include "actors/serving/execute.hpp"
@@ -35,15 +34,15 @@ bool is_limited_by_sender(const serving_parts& with,
 // Nothing unless the request reads this datacenter's catalog or keys, at once.
 std::optional<model::read_query> refreshed_query(rpc_server_state& server,
                                                  const remote_request& origin) {
-  const auto stored =
-      store_request_of(origin, server.with->node_context->datacenter);
   auto request = request_of(origin);
-  if (!stored || stored->about.topic == notices::topic::none ||
-      !origin.body.empty() || !http::read_target(request))
+  if (origin.method != "GET" || !origin.body.empty() ||
+      !http::read_target(request))
     return std::nullopt;
   auto routed = http::dispatch(request, context_of(server, origin), "");
   auto* read = std::get_if<http::read_action>(&routed.what);
-  if (read == nullptr || read->options.index > 0)
+  if (read == nullptr || read->options.index > 0 ||
+      read->form != http::read_form::plain ||
+      notices::query_topic(read->query) == notices::topic::none)
     return std::nullopt;
   return std::move(read->query);
 }

@@ -3,17 +3,10 @@
 // Requests that another node answers in our place: what it is asked, and what
 // the client hears.
 
-#include "actors/serving/http/http_session.hpp"
+#include "actors/messages/remote.hpp"
+#include "http/message.hpp"
 
 namespace praetor::actors {
-
-/// The client's own token, or that of the agent for those without one.
-std::string token_for(const http_services& services,
-                      const http::request& asked);
-
-/// With a ticket of its own.
-remote_request to_remote(const http_services& services,
-                         const http::request& asked);
 
 http::rendered_ptr from_remote(const remote_reply& given,
                                const http::request& asked);

@@ -1,6 +1,5 @@
 #include "actors/serving/rpc/hashed_tokens.hpp"
 
-#include "actors/lookups/store/grant_table.hpp"
 #include "protocol/base/errors.hpp"
 #include "protocol/model/acl/read_scope.hpp"
 
@@ -46,7 +45,8 @@ hashed_token_index::find_secret(const hashed_token& wanted,
   update(acl);
   for (auto [next, last] = by_topic_.equal_range(notices::topic{wanted.topic});
        next != last; ++next)
-    if (token_digest(wanted.node_id, next->second->secret) == wanted.digest)
+    if (notices::token_digest(wanted.node_id, next->second->secret) ==
+        wanted.digest)
       return next->second->secret;
   return fail(errc::not_found, token_not_found().text);
 }

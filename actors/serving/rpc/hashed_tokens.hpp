@@ -3,6 +3,7 @@
 // A server's side of `hashed_token` (messages/envelope.hpp).
 
 #include "actors/acl/access.hpp"
+#include "actors/messages/envelope.hpp"
 #include "protocol/lookups/notices.hpp"
 
 namespace praetor::actors {

@@ -1,6 +1,5 @@
 #include "actors/serving/views/view_publisher.hpp"
 
-#include "actors/lookups/views/view_query.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/views/record_reads.hpp"
 #include "actors/serving/views/view_protocol.hpp"

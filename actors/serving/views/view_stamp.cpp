@@ -38,6 +38,11 @@ std::string token_ttl_period(const serving_parts& with) {
 
 } // namespace
 
+bool verifies_token(const http::request& request) {
+  return request.policy().cache != http::cache_rule::polled &&
+         !request.policy().has(http::trait::any_token);
+}
+
 std::string view_stamp(const serving_parts& with, const std::string& token) {
   auto stamp = rights_stamp(with, token) + '/';
   if (with.access && !with.access->is_known_here(token))

@@ -6,6 +6,10 @@
 
 namespace praetor::actors {
 
+/// False if the endpoint may succeed with a token that does not exist, so that
+/// its views must be charged to an address.
+bool verifies_token(const http::request& request);
+
 std::string view_stamp(const serving_parts& with, const std::string& token);
 
 /// While this stays the same, a stamp changes only with its own token.

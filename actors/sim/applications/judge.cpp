@@ -9,6 +9,11 @@ namespace {
 // silent server. The header is also rounded to seconds.
 constexpr span unreported_age_max = 5s;
 
+// The ledger does not know which tokens have the same rules.
+std::string subject_and_access(const lookup& query) {
+  return query.name + ' ' + query.token;
+}
+
 revision_pair later_of(revision_pair first, revision_pair second) {
   return {std::max(first.data, second.data),
           std::max(first.rights, second.rights)};
@@ -19,7 +24,7 @@ revision_pair later_of(revision_pair first, revision_pair second) {
 judge::host_memory& judge::memory_of(std::size_t host) {
   auto& memory = hosts_[host];
   if (auto era = site_.crashes[host] + site_.past.restores; memory.era != era)
-    memory = {era, {}, {}, {}};
+    memory = {era, {}, {}, {}, {}};
   return memory;
 }
 
@@ -31,16 +36,16 @@ sent_lookup judge::begin(const lookup& query) {
       lag = std::max(lag, site_.past.lag_of(state->applied, site_.now()));
   // An agent takes the silence of a view for the absence of changes, and a
   // proxy would rather have old endpoints than none.
-  const auto seen_data =
-      query.is_for_proxy || site_.cluster.net().is_misled(query.host)
-          ? 0
-          : memory.data[query.name];
-  return {query,
-          site_.now(),
-          site_.now() - lag,
-          {seen_data, memory.rights[query.token]},
-          memory.queries[query.describe()],
-          memory.era};
+  const bool is_ordered =
+      !query.is_for_proxy && !site_.cluster.net().is_misled(query.host);
+  return {
+      query,
+      site_.now(),
+      site_.now() - lag,
+      {is_ordered ? memory.data[query.name] : 0, memory.rights[query.token]},
+      memory.queries[query.describe()],
+      is_ordered ? memory.accesses[subject_and_access(query)] : 0,
+      memory.era};
 }
 
 // Each member of the result is the oldest that is part of an explanation.
@@ -84,9 +89,11 @@ void judge::check(const sent_lookup& request, const answer& received) {
   const bool is_same_era = memory.era == request.era;
   if (is_same_era && query.kind != endpoint::dns)
     check_query_order(request, received);
-  auto shown =
-      explain(query, received.content,
-              is_same_era ? later_of(admitted, request.seen) : admitted);
+  auto seen = request.seen;
+  if (received.may_be_from_outage)
+    seen.data = request.seen_with_access;
+  auto shown = explain(query, received.content,
+                       is_same_era ? later_of(admitted, seen) : admitted);
   if (!shown) {
     blame(request, received, admitted);
     return;
@@ -97,7 +104,9 @@ void judge::check(const sent_lookup& request, const answer& received) {
   auto& rights = memory.rights[query.token];
   rights = std::max(rights, shown->rights);
   if (may_read(past.rights[shown->rights], query))
-    memory.data[query.name] = std::max(memory.data[query.name], shown->data);
+    for (auto* newest : {&memory.data[query.name],
+                         &memory.accesses[subject_and_access(query)]})
+      *newest = std::max(*newest, shown->data);
 }
 
 // An answer may combine old permissions with old data, but not with new data.

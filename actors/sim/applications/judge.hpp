@@ -21,6 +21,7 @@ struct sent_lookup {
   instant replicated_at; // all running servers had the entries until then
   revision_pair seen;
   revision_pair seen_by_query;
+  std::size_t seen_with_access = 0; // the data that the same access has shown
   std::size_t era = 0;
 };
 
@@ -29,6 +30,8 @@ struct answer {
   modify_index index = 0;
   span age{};                   // that its headers admit
   bool is_marked_stale = false; // by X-Consul-Effective-Consistency
+  /// X-Consul-KnownLeader is false. DNS and proxies have no such header.
+  bool may_be_from_outage = true;
 };
 
 class judge {
@@ -46,9 +49,10 @@ public:
 
 private:
   struct host_memory {
-    std::size_t era = 0;                       // its crashes, and the restores
-    std::map<std::string, std::size_t> data;   // by service or key
-    std::map<std::string, std::size_t> rights; // by secret
+    std::size_t era = 0;                     // its crashes, and the restores
+    std::map<std::string, std::size_t> data; // by service or key
+    std::map<std::string, std::size_t> accesses;  // by `subject_and_access`
+    std::map<std::string, std::size_t> rights;    // by secret
     std::map<std::string, revision_pair> queries; // by description
   };
 

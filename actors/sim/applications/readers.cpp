@@ -44,6 +44,9 @@ std::optional<answer> answer_in(endpoint kind, const http_response& response) {
   const auto mode = response.headers.find("x-consul-effective-consistency");
   received.is_marked_stale =
       mode != response.headers.end() && mode->second == "stale";
+  const auto leader = response.headers.find("x-consul-knownleader");
+  received.may_be_from_outage =
+      leader == response.headers.end() || leader->second != "true";
   return received;
 }
 

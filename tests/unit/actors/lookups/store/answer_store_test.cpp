@@ -184,7 +184,7 @@ TEST_CASE_FIXTURE(host, "a torn, damaged or foreign file is discarded") {
 }
 
 TEST_CASE_FIXTURE(host,
-                  "no copy answers once its host has seen a later state") {
+                  "no copy answers once its token has seen a later state") {
   put(web, "old", 5);
   put("/v1/health/service/db?stale", "unrelated", 8);
   CHECK(find(web) == "old");
@@ -195,6 +195,34 @@ TEST_CASE_FIXTURE(host,
   start();
   CHECK(find(web) == "none");
   CHECK(plan.subject_index == 9);
+}
+
+TEST_CASE_FIXTURE(host, "a change that other rules have seen leaves old data") {
+  const auto read = begin(web);
+  const auto version =
+      answers->complete(read, reply("old", 5), now).value_or(view_snapshot());
+  put("/v1/catalog/service/web?stale", "[]", 5);
+  const auto own = std::exchange(token, "other");
+  std::string wanted = "old";
+  SUBCASE("with other rules") {
+    grant = {8};
+  }
+  SUBCASE("but not with the same") {
+    wanted = "none";
+  }
+  put(web, "new", 9);
+  token = own;
+  CHECK_FALSE(answers->allows(read, version, {}, true, now));
+  answers->set_level(agent::service_level::none, now);
+  CHECK(answers->allows(read, version, {}, true, now) == (wanted == "old"));
+  // The copy is known to be outdated, so it denies nothing.
+  CHECK(find("/v1/catalog/service/web?stale") == "none");
+  CHECK(find(web) == wanted);
+  save();
+  start();
+  CHECK(find(web) == wanted);
+  answers->forget_indexes(0);
+  CHECK(find(web) == wanted);
 }
 
 TEST_CASE_FIXTURE(host, "a reset lets no server go back behind the floor") {
@@ -448,11 +476,11 @@ TEST_CASE_FIXTURE(host, "a view from before a restore is behind later reads") {
   const auto version =
       answers->complete(read, reply("old", 90), now).value_or(view_snapshot());
   answers->forget_indexes(0);
-  CHECK(answers->allows(read, version, {}, now));
+  CHECK(answers->allows(read, version, {}, false, now));
   put("/v1/catalog/service/web", "new", 9);
-  CHECK_FALSE(answers->allows(read, version, {}, now));
+  CHECK_FALSE(answers->allows(read, version, {}, false, now));
   answers->forget_indexes(0);
-  CHECK_FALSE(answers->allows(read, version, {}, now));
+  CHECK_FALSE(answers->allows(read, version, {}, false, now));
   CHECK(find(web) == "none");
   CHECK(find("/v1/catalog/service/web?stale") == "new");
 }
@@ -492,7 +520,7 @@ TEST_CASE_FIXTURE(host, "a reply without a grant gains no later permissions") {
   grant.reset();
   const auto version = answers->complete(read, reply("instances", 2), now)
                            .value_or(view_snapshot());
-  CHECK_FALSE(answers->allows(read, version, {}, now));
+  CHECK_FALSE(answers->allows(read, version, {}, false, now));
   CHECK(find(web) == "none");
 }
 

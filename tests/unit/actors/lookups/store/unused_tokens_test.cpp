@@ -38,7 +38,7 @@ struct restarted_host : followed_host {
     return made;
   }
   // The copy is refused, and misses a change. The next reader has other rules.
-  void strand_and_change() {
+  void refuse_and_change() {
     needed_witness = "witness";
     read_and_restart();
     run(5s);
@@ -66,7 +66,7 @@ TEST_CASE_FIXTURE(restarted_host, "an unused token's copy follows changes") {
   change(web_topic, "second");
   run(2s);
   CHECK(received.size() == 2);
-  CHECK(received.front().digest == token_digest("id", app));
+  CHECK(received.front().digest == notices::token_digest("id", app));
   CHECK(notices::topic{received.front().topic} == notices::token_topic(app));
   CHECK(find_in_outage() == "second");
 }
@@ -121,7 +121,7 @@ TEST_CASE_FIXTURE(restarted_host, "a refusal lasts until there is a witness") {
 
 TEST_CASE_FIXTURE(restarted_host,
                   "a token that is no witness does not end the copy") {
-  strand_and_change();
+  refuse_and_change();
   put(web, "fewer", index);
   run(2s);
   SUBCASE("in this run") {}
@@ -134,7 +134,7 @@ TEST_CASE_FIXTURE(restarted_host,
 }
 
 TEST_CASE_FIXTURE(restarted_host, "a witness is tried after an outage") {
-  strand_and_change();
+  refuse_and_change();
   answers->set_level(agent::service_level::stale_reads, now);
   token = needed_witness;
   put_hidden_result();
@@ -173,21 +173,8 @@ TEST_CASE_FIXTURE(restarted_host, "a witness from an election is tried later") {
   CHECK(find_in_outage(key) == "second");
 }
 
-TEST_CASE_FIXTURE(restarted_host, "a possible witness ends the stranding") {
-  strand_and_change();
-  SUBCASE("with a leader") {}
-  SUBCASE("without one") {
-    answers->set_level(agent::service_level::stale_reads, now);
-  }
-  SUBCASE("also if no instance is left") {
-    body = "[]";
-  }
-  put(web, body, index);
-  CHECK(find_in_outage() == "none");
-}
-
-TEST_CASE_FIXTURE(restarted_host, "a hidden result leaves the copy stranded") {
-  strand_and_change();
+TEST_CASE_FIXTURE(restarted_host, "a hidden result does not end the copy") {
+  refuse_and_change();
   put_hidden_result();
   std::string wanted = "first";
   SUBCASE("while its token is tried") {}
@@ -221,7 +208,7 @@ TEST_CASE_FIXTURE(restarted_host, "a hidden result leaves the copy stranded") {
   CHECK(find_in_outage() == wanted);
 }
 
-TEST_CASE_FIXTURE(restarted_host, "newer data of a witness ends the copy") {
+TEST_CASE_FIXTURE(restarted_host, "newer data for its rules ends the copy") {
   needed_witness = "witness";
   read_and_restart();
   run(5s);
@@ -250,7 +237,7 @@ TEST_CASE_FIXTURE(restarted_host, "a newer local answer ends the copy") {
   CHECK(find_in_outage() == "none");
 }
 
-TEST_CASE_FIXTURE(restarted_host, "a newer stranded copy ends an older one") {
+TEST_CASE_FIXTURE(restarted_host, "a newer refused copy ends an older one") {
   const std::string passing = std::string(web) + "&passing";
   needed_witness = "witness";
   put(web, body);
@@ -268,7 +255,7 @@ TEST_CASE_FIXTURE(restarted_host, "a newer stranded copy ends an older one") {
   CHECK(find(web) == "none");
 }
 
-TEST_CASE_FIXTURE(restarted_host, "a server without notices strands the copy") {
+TEST_CASE_FIXTURE(restarted_host, "without notices, the copy still answers") {
   read_and_restart();
   run(5s);
   token = "other";
@@ -286,13 +273,6 @@ TEST_CASE_FIXTURE(restarted_host, "a server without notices strands the copy") {
   SUBCASE("and between its first notices and the refresh") {
     now += notices::follower::unsupported_pause;
     run(100ms);
-  }
-  SUBCASE("only until it sends notices") {
-    grant = {7}; // of the refreshed token
-    run(1min);
-    REQUIRE(received.size() == 2);
-    grant = {3};
-    wanted = "none";
   }
   put(web, "second", ++index);
   CHECK(find_in_outage() == wanted);

@@ -1,4 +1,3 @@
-#include "actors/lookups/store/grant_table.hpp"
 #include "actors/transport/envelope_codec.hpp"
 #include "tests/unit/actors/portal_world.hpp"
 
@@ -55,7 +54,7 @@ struct acl_server : rpc_server_fixture {
                    .server = tag_of_server(node.node_name, node.datacenter),
                    .hashed = std::make_shared<const hashed_token>(
                        hashed_token{"id",
-                                    token_digest("id", secret),
+                                    notices::token_digest("id", secret),
                                     static_cast<std::uint32_t>(topic),
                                     {"unknown", witness}})});
     auto reply =
