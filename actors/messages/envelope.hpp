@@ -92,7 +92,9 @@ struct request_plan {
   span wait{};
   /// It fails this long after a server has first refused it; 0: as any other.
   span refusal_wait{};
-  bool fails_early = false;  // in a long outage, instead of waiting
+  /// Without a copy, a request waits `rpc_hold_timeout` for a server and then
+  /// fails. This one fails at once if the outage is already older than that.
+  bool fails_early = false;
   bool may_be_stale = false; // a default read, while there is no leader
   /// Without a leader, a server may respond if it has reached this index.
   std::optional<modify_index> subject_index = {};

@@ -52,7 +52,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                        input};
   unseal(sealed);
   (void)store_request_of({.method = "GET", .target = "/v1/kv/?" + input},
-                         nullptr, "dc1");
+                         "dc1");
   for (const auto* kind : {"d", "h", "h/v1/health/service/web?"})
     (void)store_request_for(kind + input, {});
   (void)dns::has_answers_of(input, input, false);

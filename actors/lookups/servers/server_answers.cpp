@@ -89,8 +89,7 @@ void raise_floor(server_client_state& state, modify_index index) {
 void call_through_store(server_client_ptr self, remote_request request,
                         const caf::response_promise& client) {
   auto& state = self->state;
-  auto kept = store_request_of(request, nullptr,
-                               state.store->settings().dns.datacenter);
+  auto kept = store_request_of(request, state.store->settings().dns.datacenter);
   PRAETOR_ASSERT(kept && kept->is_internal);
   auto done = [promise = client, &state](const remote_reply& reply,
                                          const view_snapshot* copy) mutable {

@@ -28,7 +28,7 @@ inline constexpr span refused_read_pause = std::chrono::milliseconds(250);
 /// this time, and gets that answer unless one of them has a leader.
 inline constexpr span slow_request_time = std::chrono::milliseconds(300);
 /// An outdated copy answers only once an outage has lasted this long. Resolvers
-/// give up after 5 s.
+/// give up after 5 s. A parked blocking query waits for its own end instead.
 inline constexpr span outdated_copy_wait = std::chrono::milliseconds(3500);
 
 /// An agent that starts has this long to find a server, before it assumes an

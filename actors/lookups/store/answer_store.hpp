@@ -1,16 +1,16 @@
 #pragma once
 
-// An agent's one copy of what its host reads. It does no I/O, and any thread
-// may use it. It keeps these invariants:
+// An agent's copies of what its host reads, one for each token and request. It
+// does no I/O, and any thread may use it. It keeps these invariants:
 //
 // - A copy answers in place of a server only if a notice would have announced
 //   each change of it or its token, up to the newest index that any client of
 //   this host has seen or written.
-// - Once a client has seen a later change of its topic, a copy is behind, and
-// is
-//   read again at once. Until then it answers only in an outage, and not even
-//   then if a token with the same rules has seen that change.
-// - A copy that was not current when contact ended denies nothing.
+// - Once any client has seen a later change of its topic, a copy is *behind*.
+//   It is read again at once, and meanwhile answers only in an outage.
+// - If that client's token has the same rules, the copy does not answer at all.
+// - In an outage, a copy with an empty result answers only if it was current
+//   when contact ended.
 
 #include "actors/config/outage_settings.hpp"
 #include "actors/lookups/store/copy_table.hpp"
@@ -224,15 +224,19 @@ private:
   stored_copy* service_copy(const token_state& token, std::string_view name);
   bool answers_dns(stored_copy& copy, local_use use, instant now);
   static bool is_steady(const stored_copy& copy, instant now);
+  /// The notices report each change of it, and have reported none.
   bool is_covered(const stored_copy& copy) const;
   bool is_covered(const token_state& token) const;
   modify_index known_through(const stored_copy& copy) const;
   bool has_running_watch(const stored_copy& copy) const;
   modify_index watched_through(const stored_copy& copy) const;
   instant known_at(const stored_copy& copy) const;
+  /// It may lack the change with this log index.
   bool lacks_change(const stored_copy& copy, modify_index index) const;
   bool is_behind(const stored_copy& copy) const;
+  /// It is behind what a token with the same rules has seen.
   bool would_go_back(const stored_copy& copy) const;
+  /// As far as the agent knew when contact ended.
   bool is_current(const stored_copy& copy, instant now) const;
   bool may_answer(stored_copy& copy, instant now);
   span accepted_age(const store_request& request) const;
@@ -259,6 +263,7 @@ private:
 
   // store_upkeep.cpp
   bool is_kept_current(const stored_copy& copy, instant now) const;
+  /// A refresh has given another copy of its topic a later change.
   bool lags(const stored_copy& copy) const;
   void lead_topic(const stored_copy& copy, instant now);
   std::optional<refresh_need> need_of(const stored_copy& copy,

@@ -9,7 +9,7 @@ namespace praetor::actors {
 view_content_ptr select_form(const view_content& service,
                              const std::string& key,
                              const std::string& datacenter) {
-  auto read = read_action_for(key, datacenter);
+  auto read = read_action_of(http_request_for(key), datacenter);
   if (!read || read->form != http::read_form::plain)
     return nullptr;
   auto& query = read->query;

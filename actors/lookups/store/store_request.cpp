@@ -137,6 +137,12 @@ std::optional<store_request> store_request_of(const remote_request& request,
   return stored;
 }
 
+std::optional<store_request> store_request_of(const remote_request& request,
+                                              std::string_view datacenter) {
+  const auto read = read_action_of(request, datacenter);
+  return store_request_of(request, read ? &*read : nullptr, datacenter);
+}
+
 std::optional<store_request> store_request_of(std::string_view dns_query,
                                               const dns::settings& rules) {
   dns::query_message query;
@@ -209,12 +215,13 @@ remote_request http_request_for(std::string_view key) {
   return request;
 }
 
-std::optional<http::read_action>
-read_action_for(std::string_view key, const std::string& datacenter) {
-  auto request = request_of(http_request_for(key));
+std::optional<http::read_action> read_action_of(const remote_request& forwarded,
+                                                std::string_view datacenter) {
+  auto request = request_of(forwarded);
   if (request.method_text != "GET" || !http::read_target(request))
     return std::nullopt;
   http::node_context node;
+  node.node_name = "agent"; // or `?near=_agent` would have no effect
   node.datacenter = datacenter;
   auto routed = http::dispatch(request, node, "");
   auto* read = std::get_if<http::read_action>(&routed.what);
@@ -232,9 +239,7 @@ std::optional<store_request> store_request_for(const std::string& key,
   } else if (kind == copy_kind::http) {
     auto request = http_request_for(key);
     request.copy = copy_use::kept;
-    const auto read = read_action_for(key, rules.datacenter);
-    stored =
-        store_request_of(request, read ? &*read : nullptr, rules.datacenter);
+    stored = store_request_of(request, rules.datacenter);
   }
   return stored && stored->key == key ? stored : std::nullopt;
 }

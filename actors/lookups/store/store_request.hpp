@@ -34,9 +34,11 @@ struct store_request {
   subject about = {};
   std::string service = {}; // folded; set if `about.is_service`
   client_id client{};
-  /// The oldest copy that it accepts; negative: none.
+  /// The oldest copy that it accepts: any with `?stale`, unless `max_stale`
+  /// limits that. Negative: none, as in the default and the consistent mode.
   span max_age = span::min();
-  /// A health or catalog read that names no consistency mode.
+  /// A health or catalog read that names no consistency mode. In an outage it
+  /// fails, unless `outage.serve_default_reads` makes it a stale one.
   bool is_default_read = false;
   /// The agent and its proxies take any copy in an outage, without waiting.
   bool is_internal = false;
@@ -51,6 +53,9 @@ struct store_request {
 std::optional<store_request> store_request_of(const remote_request& request,
                                               const http::read_action* read,
                                               std::string_view datacenter);
+/// The same for a request that has yet to be routed.
+std::optional<store_request> store_request_of(const remote_request& request,
+                                              std::string_view datacenter);
 std::optional<store_request> store_request_of(std::string_view dns_query,
                                               const dns::settings& rules);
 store_request service_request(const std::string& name);
@@ -58,10 +63,12 @@ std::string service_key(std::string_view name);
 /// The key of /v1/health/service/NAME without parameters.
 std::string health_key(const std::string& name);
 
+/// Nothing unless the request reads the state of this datacenter.
+std::optional<http::read_action> read_action_of(const remote_request& request,
+                                                std::string_view datacenter);
+
 /// These rebuild a request from its key. The target ends with '?' or '&'.
 remote_request http_request_for(std::string_view key);
-std::optional<http::read_action> read_action_for(std::string_view key,
-                                                 const std::string& datacenter);
 std::optional<store_request> store_request_for(const std::string& key,
                                                const dns::settings& rules);
 

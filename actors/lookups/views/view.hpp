@@ -10,10 +10,12 @@
 // the client's own request, so consistency modes and ACLs keep their meaning. A
 // cached view also responds from its snapshot, and reports the snapshot's age.
 //
-// In an outage, the reply to a fetch is the store's copy, if the request's
-// consistency mode accepts that. While no server responds, `server_client`
-// holds a shared fetch whose index is that of the copy until its wait ends, so
-// a blocking query keeps blocking. It sends the fetch when a server returns.
+// In an outage, the reply to a fetch is the store's copy, if the request
+// accepts one; see `store_request::max_age`. If the copy has the index that a
+// shared fetch waits on, `server_client` parks the fetch, so a blocking query
+// keeps blocking. It gets the copy at the end of its wait, or goes to the first
+// server that returns. A fetch without a copy fails; see
+// `request_plan::fails_early`.
 
 #include "actors/lookups/store/answer_store.hpp"
 #include "actors/lookups/views/view_query.hpp"

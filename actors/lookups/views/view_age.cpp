@@ -7,8 +7,13 @@ namespace praetor::actors {
 
 agent_view::agent_view(view_context& context, view_query query, instant now)
     : context_(context), query_(std::move(query)), last_used_(now) {
-  if (auto lookup = std::exchange(query_.lookup, std::nullopt))
-    stored_ = stored_read{*std::move(lookup)};
+  auto request = query_.request;
+  request.copy = is_cached() ? copy_use::accepted : copy_use::if_lookup;
+  if (auto kept =
+          store_request_of(request, store().settings().dns.datacenter)) {
+    kept->is_internal = kept->is_internal || query_.is_for_proxy;
+    stored_ = stored_read{*std::move(kept)};
+  }
 }
 
 request_plan agent_view::plan_fetch(std::uint64_t ticket, modify_index index,

@@ -2,7 +2,7 @@
 
 // A request for a view, and which HTTP requests are such requests.
 
-#include "actors/lookups/store/store_request.hpp"
+#include "actors/messages/remote.hpp"
 #include "http/action.hpp"
 #include "protocol/base/fair/client_id.hpp"
 
@@ -30,8 +30,7 @@ struct view_query {
   bool allows_stale = false;
   /// Filled in only after a cache miss; see `fetch_target`.
   remote_request request;
-  std::optional<store_request> lookup = {}; // likewise; missing if none is kept
-  client_id client{};                       // likewise
+  client_id client{}; // set only after a cache miss
   /// Identifies an anonymous client together with the path that it reads.
   std::optional<client_id> anonymous_path = {};
   update_listener on_update = {}; // see `api_request`

@@ -72,7 +72,7 @@ bool is_anonymous(const http_services& services, const http::request& request) {
 
 // Completes the request that the view sends to the servers.
 void add_fetch_details(http_session_state& session, const open_request& call,
-                       const http::action& action, view_query& query) {
+                       view_query& query) {
   auto& services = *session.services;
   auto rpc = to_remote(services, *session.active().request);
   rpc.target = fetch_target(*session.active().request, *services.node_context,
@@ -89,13 +89,6 @@ void add_fetch_details(http_session_state& session, const open_request& call,
     leave_for_node(call, services, rpc.headers);
   else
     leave(call, services, tracing::part::wait);
-  const bool is_cached = query.mode != view_mode::shared;
-  rpc.copy = is_cached ? copy_use::accepted : copy_use::if_lookup;
-  query.lookup = store_request_of(rpc, std::get_if<http::read_action>(&action),
-                                  services.node_context->datacenter);
-  if (query.lookup && query.is_for_proxy)
-    query.lookup->is_internal = true;
-  rpc.copy = copy_use::if_lookup;
   query.request = std::move(rpc);
   query.on_update = session.active().on_update;
 }
@@ -129,7 +122,7 @@ bool serve_from_view(http_session_state& session, const open_request& call,
     send_view_result(session, call, query->key, *hit);
     return true;
   }
-  add_fetch_details(session, call, action, *query);
+  add_fetch_details(session, call, *query);
   // Clients that use the agent's default token are told apart by address.
   query->client = call.client(services.access && verifies_token(received)
                                   ? http::token_of(received)

@@ -119,10 +119,6 @@ struct table_fixture {
     query.index = index;
     query.request.target = "/v1/discovery-chain/" + query.key + "?";
     ++query.request.ticket;
-    auto kept = query.request;
-    if (query.mode != view_mode::shared)
-      kept.copy = copy_use::accepted;
-    query.lookup = store_request_of(kept, nullptr, "dc1");
     table.add_client(query, now);
     collect();
   }

@@ -56,11 +56,7 @@ struct host {
   }
   stored_read begin(const std::string& target) {
     auto rpc = request_for(target, token);
-    const auto unrouted = store_request_of(rpc, nullptr, "dc1");
-    const auto action =
-        unrouted ? read_action_for(unrouted->key, "dc1") : std::nullopt;
-    stored_read read{store_request_of(rpc, action ? &*action : nullptr, "dc1")
-                         .value_or(store_request())};
+    stored_read read{store_request_of(rpc, "dc1").value_or(store_request())};
     hit = body_of(answers->begin(read, rpc, now));
     plan = rpc.plan;
     return read;
