@@ -38,9 +38,11 @@ constexpr job_kind former_server_job{
     .name = "former-server",
     .problem =
         "A server from before a recovery or a restore is running, as seen",
-    .advice = "The cluster ignores it. Stop it. To add it as a new server, run "
-              "there: praetor recover -rejoin DATA_DIR. If its data is the "
-              "better one, first run 'praetor doctor' there.",
+    .advice = "If the reporting server is only a copy of a cluster that still "
+              "works, stop that copy and change nothing else. Otherwise stop "
+              "the former server, which the cluster ignores. To add it as a "
+              "new server, run there: praetor recover -rejoin DATA_DIR. If its "
+              "data is the better one, first run 'praetor doctor' there.",
     .level = health::severity::error,
     .grace = {}};
 
@@ -257,16 +259,23 @@ std::vector<server_record>
 servers_to_ask(const member_reconciler_state& state) {
   std::vector<server_record> servers;
   std::set<node_id> live{state.id};
+  const auto raft = state.readers->raft.current_leadership();
+  // The others must pass on where a failed voter ran before they restart too.
+  const bool lacks_home =
+      std::ranges::any_of(raft->servers, [&](const auto& server) {
+        return server.second.is_voter && server.first != state.id &&
+               !state.homes.contains(server.first);
+      });
   for (const auto& [name, member] : state.server_members) {
     if (member.status != gossip::member_status::alive)
       continue;
     auto server = record_of(member);
     live.insert(server.id);
     if (may_have_other_log(state, member) || server.id == state.superseded_by ||
-        (state.leads && !is_voter(state, server.id)))
+        (is_voter(state, server.id) ? lacks_home && server.id != state.id
+                                    : state.leads))
       servers.push_back(std::move(server));
   }
-  const auto raft = state.readers->raft.current_leadership();
   for (const auto& [id, server] : raft->servers)
     if (server.is_voter && !live.contains(id))
       if (auto address = recorded_address(state, id); !address.empty())

@@ -6,6 +6,7 @@ import json
 import re
 import shutil
 import signal
+import time
 
 from cluster import Cluster, is_value
 from enrolled import FAST, Host
@@ -294,6 +295,31 @@ def copy_of_failed(binary, home):
         until("a write", lambda server=server: server.http(
             "PUT", "/v1/kv/c", "1").status == 200)
     for server in others:
+        check("stopped serving" not in server.log(), server.log())
+
+
+@test("a recovered copy stops nobody after a rolling restart", extended=True)
+def copy_after_restarts(binary, home):
+    servers = Cluster(binary, home, config=FAST)
+    original, *others = servers.nodes
+    original.kill()
+    shutil.copytree(original.data_dir, home / "copy")
+    copy = Node(binary, "-server", "-node=s0", config=FAST,
+                data_dir=home / "copy")
+    recover(binary, copy).ok()
+    for server in others:
+        server.restart()
+        until("a write", lambda server=server: server.http(
+            "PUT", "/v1/kv/b", "1").status == 200)
+        time.sleep(3)  # it asks the other voter where the original has run
+    copy.start().put("/v1/kv/a", "copy")
+    for server in others:
+        until("it has met the copy", lambda server=server: (
+            copy.cli("join", server.address)
+            and re.search("another cluster|stopped all service",
+                          server.cli("doctor").out)), 90, 1)
+    for server in others:
+        server.put("/v1/kv/c", "1")
         check("stopped serving" not in server.log(), server.log())
 
 
