@@ -119,6 +119,8 @@ def keeping(binary, home):
     until("a leader", lost[0].is_ready)
     check(lost[0].get("/v1/kv/lost-lock"), "the write that only they had")
     lost[0].put("/v1/kv/praetor/cluster-confirmed")
+    # Its only join address is dead, and gossip retries failed members rarely.
+    lost[0].cli("join", client.address).ok()
     until("the client agent follows",
           lambda: client.http("GET", "/v1/kv/lost-lock").status == 200, 60)
     # The operator has skipped `recover -rejoin` there.
