@@ -30,7 +30,7 @@ struct answer {
   modify_index index = 0;
   span age{};                   // that its headers admit
   bool is_marked_stale = false; // by X-Consul-Effective-Consistency
-  /// X-Consul-KnownLeader is false. DNS and proxies have no such header.
+  /// Unless it has a known leader, or EDNS without the mark of a stale answer.
   bool may_be_from_outage = true;
 };
 

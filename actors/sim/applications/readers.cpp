@@ -140,9 +140,12 @@ void readers::ask(reader& caller) {
   };
   if (query.kind == endpoint::dns) {
     send_dns(site_.cluster, query.host, query.target(), query.has_edns,
-             [done](const dns_result& addresses) {
-               done(addresses ? std::optional(answer{{false, *addresses}})
-                              : std::nullopt);
+             [done, has_edns = query.has_edns](const dns_result& addresses,
+                                               bool is_stale) {
+               if (!addresses)
+                 return done(std::nullopt);
+               done(answer{.content = {false, *addresses},
+                           .may_be_from_outage = is_stale || !has_edns});
              });
     return;
   }

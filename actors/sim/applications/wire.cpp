@@ -134,6 +134,13 @@ std::string encode_question(std::string_view name, bool has_edns) {
   return packet;
 }
 
+// The last option is the extended error 3 or 19 (RFC 8914).
+bool has_stale_mark(std::string_view packet) {
+  using namespace std::string_view_literals;
+  return packet.ends_with("\0\x0f\0\x02\0\x03"sv) ||
+         packet.ends_with("\0\x0f\0\x02\0\x13"sv);
+}
+
 dns_result decode_addresses(const std::string& packet) {
   constexpr unsigned name_error = 3;
   constexpr unsigned pointer_bits = 0xC0;
@@ -238,12 +245,13 @@ void send_as_proxy(world& cluster, std::size_t node,
 }
 
 void send_dns(world& cluster, std::size_t node, const std::string& name,
-              bool has_edns, std::function<void(const dns_result&)> done) {
+              bool has_edns,
+              std::function<void(const dns_result&, bool)> done) {
   auto& time = cluster.time;
   auto complete = [pending = std::make_shared<decltype(done)>(std::move(done))](
                       const std::string& packet) {
     if (auto handler = std::exchange(*pending, nullptr))
-      handler(decode_addresses(packet));
+      handler(decode_addresses(packet), has_stale_mark(packet));
   };
   time.after(resolver_timeout, [complete] { complete({}); });
   auto port = std::make_shared<resolver_port>();

@@ -41,8 +41,9 @@ void send_as_proxy(world& cluster, std::size_t node,
 /// The addresses of a name; nothing after an error or a timeout.
 using dns_result = std::optional<std::set<std::string>>;
 
-/// Sends an A query over UDP. Calls `done` exactly once, in a later event.
+/// Sends an A query over UDP. Calls `done` exactly once, in a later event. The
+/// flag says whether the response is marked as stale, which needs EDNS.
 void send_dns(world& cluster, std::size_t node, const std::string& name,
-              bool has_edns, std::function<void(const dns_result&)> done);
+              bool has_edns, std::function<void(const dns_result&, bool)> done);
 
 } // namespace praetor::actors::sim::apps
