@@ -300,7 +300,7 @@ def copy_of_failed(binary, home):
         check("stopped serving" not in server.log(), server.log())
 
 
-@test("a recovered copy stops nobody after a rolling restart", extended=True)
+@test("a recovered copy stops no server after a rolling restart", extended=True)
 def copy_after_restarts(binary, home):
     servers = Cluster(binary, home, config=FAST)
     original, *others = servers.nodes
