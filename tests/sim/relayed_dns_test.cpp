@@ -32,7 +32,7 @@ TEST_CASE("a relayed DNS query keeps the domain of its client agent") {
     std::size_t resolved = 0;
     for (auto host = cluster.size(); host < cluster.stations(); ++host)
       apps::send_dns(cluster, host, cluster.name_of(host) + ".node.own", true,
-                     [&](const apps::dns_result& addresses) {
+                     [&](const apps::dns_result& addresses, bool) {
                        resolved += addresses ? addresses->size() : 0;
                      });
     REQUIRE(cluster.run_for(10s));
