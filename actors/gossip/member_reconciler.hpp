@@ -70,7 +70,15 @@ struct member_reconciler_parts {
   std::string data_dir;
   /// The voter whose later generation has stopped this server, if any.
   node_id superseded_by;
-  std::function<status(const node_id&)> save_superseded;
+  std::function<status(const node_id&)> save_superseded = [](const auto&) {
+    return status();
+  };
+  /// The recovered generations that have run while this one had a leader, as
+  /// lines of hex digits. They are copies, and never stop this server.
+  std::string known_copies;
+  std::function<status(const std::string&)> save_copies = [](const auto&) {
+    return status();
+  };
   std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: all servers are of this cluster
@@ -110,7 +118,7 @@ struct member_reconciler_state : member_reconciler_parts {
   std::set<std::string> unenrolled;
   /// An address at which each server has run since this one started: the one
   /// that the log records, or that another voter has seen, or else the first.
-  std::map<node_id, std::string> homes;
+  raft::server_homes homes;
   /// When ordinary suspicion would end, by the name of a failed member.
   std::map<std::string, instant> unconfirmed_failures;
   std::optional<node_id> being_added; // to Raft, by this leader
@@ -195,7 +203,8 @@ void review_unenrolled(member_reconciler_state& state);
 /// cluster would remove it from Raft.
 bool is_of_other_generation(const member_reconciler_state& state,
                             const gossip::member& member);
-/// Lets the server remember on this disk that it was superseded.
+/// Lets the server remember on this disk that it was superseded, and which
+/// generations are only copies.
 void watch_for_recovery(member_reconciler_parts& parts, const server& core,
                         const std::string& data_dir,
                         std::shared_ptr<storage::disk> disk);

@@ -21,7 +21,16 @@ namespace praetor::actors {
 namespace {
 
 using raft::log_relation;
-using relation_handler = std::function<void(std::optional<log_relation>)>;
+
+struct reported_log {
+  log_relation relation;
+  std::uint64_t generation = 0;
+};
+
+using log_handler = std::function<void(std::optional<reported_log>)>;
+
+constexpr const char* copies_file_name = "copies";
+constexpr std::size_t copies_max = 64;
 
 constexpr job_kind foreign_server_job{
     .name = "foreign-server",
@@ -79,7 +88,7 @@ bool may_have_other_log(const member_reconciler_state& state,
 
 // For a server that names no cluster.
 void ask_members(member_reconciler_ptr self, const std::string& address,
-                 const node_id& id, const relation_handler& done) {
+                 const node_id& id, const log_handler& done) {
   auto peer = caf::actor_cast<raft_peer_actor>(
       self->state.carrier->reach(address, raft_name, io::priority::control));
   request(self, peer, at::members::value, true)
@@ -88,10 +97,11 @@ void ask_members(member_reconciler_ptr self, const std::string& address,
             const auto& shared = *self->state.readers;
             const auto relation = raft::relation_of(
                 {id, 0}, report_generation(shared, self->state.id));
-            done(relation != log_relation::unnamed
-                     ? relation
-                     : generation_zero::relation_by_members(
-                           view, *shared.raft.current_leadership()));
+            done(reported_log{
+                relation != log_relation::unnamed
+                    ? relation
+                    : generation_zero::relation_by_members(
+                          view, *shared.raft.current_leadership())});
           },
           [=](caf::error&) { done(std::nullopt); });
 }
@@ -104,6 +114,29 @@ bool is_confirmed_against(const shared_state& server,
   const auto confirmation = state->shard_for(key).get(key);
   return confirmation && confirmation->modified > state->restored &&
          confirmation->modified >= recovered.recovered_at;
+}
+
+std::string line_of_copy(std::uint64_t generation) {
+  return number_to_hex(generation) + "\n";
+}
+
+bool is_known_copy(const member_reconciler_state& state,
+                   std::uint64_t generation) {
+  return state.known_copies.find(line_of_copy(generation)) != std::string::npos;
+}
+
+// The addresses that expose a copy are lost when all servers restart together.
+// Without a leader, this log may really have been given up for the other one.
+void remember_copy(member_reconciler_state& state, std::uint64_t generation) {
+  if (!state.readers->raft.current_leadership()->leader_known ||
+      is_known_copy(state, generation))
+    return;
+  const auto line = line_of_copy(generation);
+  if (state.known_copies.size() >= copies_max * line.size())
+    state.known_copies.erase(0, line.size());
+  state.known_copies += line;
+  state.readers->jobs.report(
+      data_dir_job, state.save_copies(state.known_copies), copies_file_name);
 }
 
 void set_home(member_reconciler_state& state, const node_id& id,
@@ -135,7 +168,7 @@ void adopt_homes(member_reconciler_state& state,
 
 // Reports nothing unless the server with this ID responds at the address.
 void ask_relation(member_reconciler_ptr self, const std::string& address,
-                  const node_id& id, const relation_handler& done) {
+                  const node_id& id, const log_handler& done) {
   auto source =
       caf::actor_cast<generation_source_actor>(self->state.carrier->reach(
           address, generation_source_name, io::priority::control));
@@ -152,11 +185,13 @@ void ask_relation(member_reconciler_ptr self, const std::string& address,
               adopt_homes(self->state, report->homes);
             if (relation == log_relation::unnamed)
               return ask_members(self, address, id, done);
-            done(relation == log_relation::later &&
-                         is_confirmed_against(*self->state.readers,
-                                              *report->identity)
-                     ? log_relation::unrelated
-                     : relation);
+            const auto generation = report->generation.value_or(0);
+            const bool is_rejected =
+                relation == log_relation::later &&
+                (is_known_copy(self->state, generation) ||
+                 is_confirmed_against(*self->state.readers, *report->identity));
+            done(reported_log{is_rejected ? log_relation::unrelated : relation,
+                              generation});
           },
           [=](caf::error& cause) {
             if (cause == caf::sec::remote_lookup_failed)
@@ -209,11 +244,12 @@ bool has_other_home(const member_reconciler_state& state,
 // Gossip may lead to a recovered copy of the voter's data directory. The voter
 // then still responds at its recorded address, or it has run there while this
 // server or another voter ran. So all voters are asked before this one stops.
-void stop_unless_copy(member_reconciler_ptr self, const server_record& voter) {
+void stop_unless_copy(member_reconciler_ptr self, const server_record& voter,
+                      std::uint64_t generation) {
   auto& state = self->state;
   const auto address = recorded_address(state, voter.id);
   if (address != voter.address && has_other_home(state, voter))
-    return;
+    return remember_copy(state, generation);
   if (address.empty() || address == voter.address)
     return set_superseded(state, voter.id);
   std::map<node_id, std::string> voters{{voter.id, address}};
@@ -229,8 +265,9 @@ void stop_unless_copy(member_reconciler_ptr self, const server_record& voter) {
   auto asked = std::make_shared<survey>(survey{voters.size()});
   for (const auto& [id, known] : voters)
     ask_relation(self, known, id,
-                 [=, &state, is_original = id == voter.id](auto relation) {
-                   if (is_original && relation == log_relation::same) {
+                 [=, &state, is_original = id == voter.id](auto reported) {
+                   if (is_original && reported &&
+                       reported->relation == log_relation::same) {
                      asked->has_original = true;
                      set_home(state, voter.id, address);
                    }
@@ -284,8 +321,9 @@ servers_to_ask(const member_reconciler_state& state) {
 }
 
 void on_relation(member_reconciler_ptr self, const server_record& server,
-                 log_relation relation) {
+                 const reported_log& reported) {
   auto& state = self->state;
+  const auto relation = reported.relation;
   const auto claim = state.claims.find(server.id);
   if (claim == state.claims.end())
     return;
@@ -296,7 +334,7 @@ void on_relation(member_reconciler_ptr self, const server_record& server,
     set_superseded(state, {});
   if (relation == log_relation::later && may_decide(state, server.id) &&
       is_voter(state, server.id))
-    stop_unless_copy(self, server);
+    stop_unless_copy(self, server, reported.generation);
 }
 
 void log_foreign_server(const member_reconciler_state& state,
@@ -349,11 +387,22 @@ void watch_for_recovery(member_reconciler_parts& parts, const server& core,
                         std::shared_ptr<storage::disk> disk) {
   parts.data_dir = data_dir;
   parts.superseded_by = core.superseded_by;
-  parts.save_superseded = [data_dir,
-                           disk = std::move(disk)](const node_id& voter) {
-    // Without a data directory, a restart loses the log too.
-    return data_dir.empty() ? status()
-                            : save_superseded(*disk, data_dir, voter);
+  // Without a data directory, a restart loses the log too.
+  if (data_dir.empty() || !core.raft)
+    return;
+  parts.save_superseded = [data_dir, disk](const node_id& voter) {
+    return save_superseded(*disk, data_dir, voter);
+  };
+  const auto directory = data_dir + "/raft";
+  auto saved = disk->read_all(directory + "/" + copies_file_name,
+                              (copies_max + 1) * line_of_copy(0).size());
+  if (saved)
+    parts.known_copies = *std::move(saved);
+  else if (saved.failure().code != errc::not_found)
+    core.readers->jobs.report(data_dir_job, saved, copies_file_name);
+  parts.save_copies = [directory,
+                       disk = std::move(disk)](const std::string& lines) {
+    return storage::replace_file(*disk, directory, copies_file_name, lines);
   };
 }
 
@@ -395,10 +444,10 @@ void review_generations(member_reconciler_ptr self,
       continue;
     claim.due = state.time->now() + claim_interval;
     ask_relation(self, server.address, server.id,
-                 [=](std::optional<log_relation> relation) {
-                   if (!relation)
+                 [=](const std::optional<reported_log>& reported) {
+                   if (!reported)
                      return;
-                   on_relation(self, server, *relation);
+                   on_relation(self, server, *reported);
                    heard();
                  });
   }

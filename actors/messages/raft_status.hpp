@@ -12,6 +12,7 @@
 #include "actors/messages/server_list.hpp"
 #include "protocol/base/ids.hpp"
 #include "protocol/base/time.hpp"
+#include "protocol/raft/generation.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -104,12 +105,11 @@ public:
     return foreign_servers_.load();
   }
 
-  /// See `raft::server_homes`.
-  using address_map = std::map<node_id, std::string>;
-  void set_server_homes(address_map homes) {
-    server_homes_.store(std::make_shared<const address_map>(std::move(homes)));
+  void set_server_homes(raft::server_homes homes) {
+    server_homes_.store(
+        std::make_shared<const raft::server_homes>(std::move(homes)));
   }
-  std::shared_ptr<const address_map> server_homes() const {
+  std::shared_ptr<const raft::server_homes> server_homes() const {
     return server_homes_.load();
   }
 
@@ -230,7 +230,8 @@ private:
   std::atomic<bool> is_superseded_{false};
   shared_cell<server_list> foreign_servers_{
       std::make_shared<const server_list>()};
-  shared_cell<address_map> server_homes_{std::make_shared<const address_map>()};
+  shared_cell<raft::server_homes> server_homes_{
+      std::make_shared<const raft::server_homes>()};
   modify_index recovered_index_ = 0;
   std::atomic<modify_index> relayed_index_{0};
   std::atomic<span::rep> lease_end_{no_lease};

@@ -6,7 +6,6 @@ import json
 import re
 import shutil
 import signal
-import time
 
 from cluster import Cluster, is_value
 from enrolled import FAST, Host
@@ -42,6 +41,13 @@ def recover(binary, server, *flags):
 
 def until_doctor_says(node, text):
     until(text, lambda: text in " ".join(node.cli("doctor").out.split()), 40)
+
+
+def until_met(copy, server):
+    until("it has met the copy", lambda: (
+        copy.cli("join", server.address)
+        and re.search("another cluster|stopped all service",
+                      server.cli("doctor").out)), 90, 1)
 
 
 def has_no_leader(server):
@@ -290,38 +296,20 @@ def copy_of_failed(binary, home):
     # Each learns from the other where the original has run.
     for server in others:
         server.restart()
-        until("it has met the copy", lambda server=server: (
-            copy.cli("join", server.address)
-            and re.search("another cluster|stopped all service",
-                          server.cli("doctor").out)), 90, 1)
+        until_met(copy, server)
         until("a write", lambda server=server: server.http(
             "PUT", "/v1/kv/c", "1").status == 200)
+    # After a power failure, only their disks know of the copy.
     for server in others:
-        check("stopped serving" not in server.log(), server.log())
-
-
-@test("a recovered copy stops no server after a rolling restart", extended=True)
-def copy_after_restarts(binary, home):
-    servers = Cluster(binary, home, config=FAST)
-    original, *others = servers.nodes
-    original.kill()
-    shutil.copytree(original.data_dir, home / "copy")
-    copy = Node(binary, "-server", "-node=s0", config=FAST,
-                data_dir=home / "copy")
-    recover(binary, copy).ok()
+        until("its verdict", (server.data_dir / "raft/copies").exists)
     for server in others:
-        server.restart()
+        server.kill()
+    for server in others:
+        server.launch()
+    for server in others:
+        until_met(copy, server)
         until("a write", lambda server=server: server.http(
-            "PUT", "/v1/kv/b", "1").status == 200)
-        time.sleep(3)  # it asks the other voter where the original has run
-    copy.start().put("/v1/kv/a", "copy")
-    for server in others:
-        until("it has met the copy", lambda server=server: (
-            copy.cli("join", server.address)
-            and re.search("another cluster|stopped all service",
-                          server.cli("doctor").out)), 90, 1)
-    for server in others:
-        server.put("/v1/kv/c", "1")
+            "PUT", "/v1/kv/d", "1").status == 200)
         check("stopped serving" not in server.log(), server.log())
 
 

@@ -310,6 +310,56 @@ std::string rehearse(std::uint64_t seed) {
   return run.verdict(false);
 }
 
+// The directory of a failed voter is recovered at another address, while the
+// other voters restart: first in turn, and after they have met it, together.
+std::string inspect_failed_voter(std::uint64_t seed) {
+  constexpr std::size_t failed = 0;
+  constexpr std::size_t copy = 3;
+  auto options = options_for(seed, 3, 1);
+  options.adjust = [adjust = options.adjust,
+                    id = node_id()](node_options& node) mutable {
+    adjust(node);
+    if (node.number == failed)
+      id = node.id;
+    if (node.number == copy)
+      node.id = id;
+  };
+  trial run(std::move(options), 3);
+  const nodes healthy{1, 2};
+  run.begin_history(healthy);
+  run.all.crash(failed, {});
+  const auto& original = run.all.at(failed);
+  for (const auto& path : original.disk.paths())
+    run.all.at(copy).disk.plant(path, original.disk.contents(path));
+  run.all.at(copy).write_peers_file({original.id()});
+  const auto restart = [&](const nodes& servers) {
+    for (auto server : servers) {
+      run.all.crash(server, {});
+      run.all.start_later(server, random_between(run.rng, 0s, 2s));
+    }
+    run.write_for(8s);
+  };
+  // The copy is not part of the verdict, so it gets no writes.
+  const auto meet_copy = [&] {
+    run.all.start(copy);
+    for (auto server : healthy)
+      run.join(copy, server);
+    run.all.run_for(20s);
+    run.all.crash(copy, {});
+  };
+  const auto have_met = [&](std::size_t server) {
+    return run.all.at(server).disk.has("/data/raft/copies");
+  };
+  for (auto server : healthy)
+    restart({server});
+  meet_copy();
+  if (!std::ranges::all_of(healthy, have_met))
+    return "the copy was not recognized";
+  restart(healthy);
+  meet_copy();
+  return run.verdict(false);
+}
+
 void sweep(const std::function<std::string(std::uint64_t)>& scenario) {
   for (auto count = tests::sweep_size(full_sweep); count > 0; --count) {
     const auto seed = tests::seed() + count - 1;
@@ -328,6 +378,10 @@ TEST_CASE("servers that return after a restore get no client agent back") {
 
 TEST_CASE("a rehearsal in the same gossip pool gets no write of production") {
   sweep(rehearse);
+}
+
+TEST_CASE("the copy of a failed voter stops no server that restarts") {
+  sweep(inspect_failed_voter);
 }
 
 // The mutant makes a recovered server forget its generation when it starts.

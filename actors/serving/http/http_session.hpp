@@ -137,6 +137,14 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
 
 // -- session_forwarding.cpp ---------------------------------------------------
 
+/// The client's own token, or that of the agent for those without one.
+std::string token_for(const http_services& services,
+                      const http::request& asked);
+
+/// With a ticket of its own.
+remote_request to_remote(const http_services& services,
+                         const http::request& asked);
+
 /// Forwards the active request to a server of the local datacenter.
 /// `routed` is null if it is for another one.
 void forward_to_server(http_session_ptr self, const http::routed* routed);
@@ -205,14 +213,6 @@ bool activate_in_process(http_session_state& session,
 
 void respond_in_process(io::byte_stream& stream, const http::rendered& response,
                         const http::read_source* source);
-
-/// The client's own token, or that of the agent for those without one.
-std::string token_for(const http_services& services,
-                      const http::request& asked);
-
-/// With a ticket of its own.
-remote_request to_remote(const http_services& services,
-                         const http::request& asked);
 
 // -- view_requests.cpp --------------------------------------------------------
 // The HTTP requests that the agent's views serve instead of a server.
