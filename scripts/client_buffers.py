@@ -12,7 +12,8 @@ ACCOUNTS = ("request", "stream", "probe", "response", "registration", "fair",
             "bounded", "agent")
 # The containers of protocol/base/fair/ take a client with each item instead.
 CONTAINER = re.compile(
-    r"^ *(?:(?:mutable|static|inline|thread_local) )*std::"
+    r"^ *(?:(?:mutable|static|inline|thread_local) )*"
+    r"(?:std|boost::container)::"
     r"(?:vector|deque|list|\w*queue|\w*map|\w*set)<[^;{}]*?>\s+(\w+)\s*[;={]",
     re.MULTILINE)
 

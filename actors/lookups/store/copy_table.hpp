@@ -8,6 +8,9 @@
 #include "protocol/base/fair/fair_cache.hpp"
 #include "protocol/base/ip_address.hpp"
 
+#include <boost/container/flat_map.hpp>
+#include <boost/container/small_vector.hpp>
+
 namespace praetor::actors {
 
 struct topic_copies {
@@ -15,8 +18,10 @@ struct topic_copies {
   /// The newest change of the topic that a client has been shown.
   modify_index seen = 0;
   instant seen_at{};
-  /// The same for the tokens with each `token_state::access`.
-  std::unordered_map<std::uint64_t, modify_index> seen_by_access;
+  /// The same for the tokens with each `token_state::access`. Every local
+  /// answer reads it, and it seldom has more than one entry.
+  boost::container::small_flat_map<std::uint64_t, modify_index, 1>
+      seen_by_access;
   modify_index fetched = 0; // see `answer_store::lags`
   /// Counts the events after which a copy that `lacks_witness` may have one.
   std::uint32_t witness_changes = 0;
