@@ -331,7 +331,8 @@ const command command_table[] = {
      connection::spaces, kv_history},
     {"kv import", "Import keys from JSON", "[DATA]",
      "Writes keys from the output of kv export. DATA is a JSON string, @FILE, "
-     "or - for standard input.",
+     "or - for standard input. It writes up to 128 keys in one transaction, "
+     "and prints each key once that is written.",
      connection::spaces, kv_import},
     {"kv put", "Write a key", "[options] KEY [DATA]",
      "Writes a key. DATA is a string, @FILE, or - for standard input. Without "

@@ -1,51 +1,25 @@
-// kv put, kv delete and kv import.
+// kv put and kv delete.
 
 #include "http/cli/commands.hpp"
 #include "http/cli/effects.hpp"
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/cli/kv/prefixes.hpp"
 #include "http/json/base64.hpp"
-#include "http/json/members.hpp"
-#include "http/uri.hpp"
-#include "protocol/base/ascii.hpp"
-#include "protocol/model/filter/filter_text.hpp"
 
-#include <algorithm>
 #include <ostream>
 
 namespace praetor::http::cli {
 namespace {
 
-/// Sends a write; the agent answers true, or false if a condition failed.
-result<bool> yes_or_no(client::client& api, const client::request& what) {
-  auto got = api.call_ok(what);
-  if (!got)
-    return got.failure();
-  return got->body.find("true") != std::string::npos;
-}
-
+/// The agent answers true, or false if a condition failed.
 result<bool> write_key(client::client& api, client::request what,
                        const std::string& key) {
   if (!key.empty() && key[0] == '/')
     return bad_input("Invalid key. Key must not begin with a '/': " + key);
-  return yes_or_no(api, what);
-}
-
-/// Best effort, because reading the agent's limit needs operator:read.
-status check_value_sizes(const client::client& api,
-                         const std::vector<kv_import_entry>& entries) {
-  constexpr std::size_t default_limit = 512 << 10;
-  auto largest = std::ranges::max_element(
-      entries, {}, [](const auto& entry) { return entry.value.size(); });
-  if (largest == entries.end() || largest->value.size() <= default_limit)
-    return {};
-  auto agent = fetch(api, {.path = "/v1/agent/self"});
-  auto limit =
-      agent ? number_of(member_of(*agent, "DebugConfig"), "KVMaxValueSize") : 0;
-  if (limit == 0 || largest->value.size() <= limit)
-    return {};
-  return bad_input("the value of " + printable(largest->key) +
-                   " exceeds the limit of " + std::to_string(limit) + " bytes");
+  auto got = api.call_ok(what);
+  if (!got)
+    return got.failure();
+  return got->body.find("true") != std::string::npos;
 }
 
 struct put_options {
@@ -225,50 +199,6 @@ int kv_delete(call& c) {
     c.warn(warning);
   return c.say(recurse ? "Success! Deleted keys with prefix: " + key
                        : "Success! Deleted key: " + key);
-}
-
-int kv_import(call& c) {
-  std::string prefix;
-  c.flags.text(
-      "prefix", prefix,
-      "Prefix for the imported keys. A slash separates it from each key.");
-  if (auto code = c.parse())
-    return *code;
-  const auto& words = c.arguments();
-  if (words.empty())
-    return c.refuse("Error! Missing DATA argument");
-  if (words.size() > 1)
-    return c.refuse("Error! " + c.excess(1));
-  if (words[0].empty())
-    return c.refuse("Error! Empty DATA argument");
-  auto data = argument_text(words[0], c.to.in);
-  if (!data)
-    return c.refuse("Error! " + data.failure().text);
-  auto* api = c.connect();
-  if (api == nullptr)
-    return 1;
-  // All entries are read before the first is written, so that a file with a
-  // fault changes nothing.
-  auto entries = read_kv_entries(*data);
-  if (!entries)
-    return c.refuse(entries.failure().text);
-  if (auto ok = check_value_sizes(*api, *entries); !ok)
-    return c.refuse("Error! Nothing was imported", ok);
-  prefix = std::string(trimmed(prefix, "/"));
-  for (auto& entry : *entries) {
-    if (!prefix.empty())
-      entry.key = prefix + "/" + entry.key;
-    auto what = for_any_key(api->write("PUT", "/v1/kv/" + entry.key));
-    what.add_if(entry.flags != 0, "flags", std::to_string(entry.flags));
-    what.body = entry.value;
-    if (auto done = yes_or_no(*api, what); !done)
-      return c.refuse(
-          "Error! Failed writing data for key " + printable(entry.key), done);
-    c.say("Imported: " + (invalid_utf8(entry.key).empty()
-                              ? printable(entry.key)
-                              : encode_path(entry.key)));
-  }
-  return 0;
 }
 
 } // namespace praetor::http::cli
