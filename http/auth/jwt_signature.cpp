@@ -3,6 +3,7 @@
 #include "http/json/base64.hpp"
 #include "http/pem_password.hpp"
 #include "http/pki/certificates.hpp"
+#include "http/pki/parse_cache.hpp"
 
 #include <openssl/core_names.h>
 #include <openssl/ecdsa.h>
@@ -44,7 +45,7 @@ const algorithm_facts* find_algorithm(std::string_view name) {
   return found == std::end(algorithms) ? nullptr : found;
 }
 
-private_key_ptr read_key(const std::string& pem) {
+private_key_ptr parse_public_key(const std::string& pem) {
   std::unique_ptr<BIO, decltype(&BIO_free)> in(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
   private_key_ptr key(
@@ -55,6 +56,12 @@ private_key_ptr read_key(const std::string& pem) {
       key.reset(X509_get_pubkey(all.front().get()));
   ERR_clear_error();
   return key;
+}
+
+// Null if there is no key. It is valid until the next call on this thread.
+EVP_PKEY* read_key(const std::string& pem) {
+  thread_local parse_cache<private_key_ptr> keys;
+  return keys.get(pem, [&] { return parse_public_key(pem); }).get();
 }
 
 // Converts a signature of two numbers side by side to DER, for OpenSSL.
@@ -168,8 +175,8 @@ bool is_public_key(const std::string& pem) {
 bool verify_signature(const std::string& pem, std::string_view algorithm,
                       std::string_view text, std::string_view signature) {
   auto* by = find_algorithm(algorithm);
-  auto key = read_key(pem);
-  if (!by || !key || !fits(key.get(), *by))
+  auto* key = read_key(pem);
+  if (!by || !key || !fits(key, *by))
     return false;
   std::string given(signature);
   if (by->how == scheme::ecdsa)
@@ -178,9 +185,8 @@ bool verify_signature(const std::string& pem, std::string_view algorithm,
       EVP_MD_CTX_new(), &EVP_MD_CTX_free);
   EVP_PKEY_CTX* details = nullptr; // owned by the context
   auto* digest = by->digest ? by->digest() : nullptr;
-  bool is_ready =
-      context && EVP_DigestVerifyInit(context.get(), &details, digest, nullptr,
-                                      key.get()) == 1;
+  bool is_ready = context && EVP_DigestVerifyInit(context.get(), &details,
+                                                  digest, nullptr, key) == 1;
   // RFC 7518 wants a salt of the digest's size, but many signers use the
   // longest that fits, and Consul accepts any.
   if (is_ready && by->how == scheme::rsa_pss)

@@ -3,6 +3,7 @@
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/maker.hpp"
 #include "http/pki/mesh_certificates.hpp"
+#include "http/pki/parse_cache.hpp"
 
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
@@ -17,7 +18,7 @@ result<std::string> issue_intermediate(const model::mesh_authority& authority,
   auto key = requested_key(request);
   if (!key)
     return key.failure();
-  auto by = signer_of(*root);
+  const auto& by = signer_of(*root);
   if (!by)
     return by.failure();
   auto* issuer = by->chain.front().get();
@@ -60,18 +61,24 @@ result<model::mesh_root> with_intermediate(model::mesh_root root,
   return root;
 }
 
-result<key_pair> signer_of(const model::mesh_root& root) {
-  auto own = parse_key_pair(root.certificate, root.private_key);
-  if (own || root.intermediates.empty())
-    return own;
-  return parse_key_pair(root.intermediates.front(), root.private_key);
+const result<key_pair>& signer_of(const model::mesh_root& root) {
+  thread_local parse_cache<result<key_pair>> pairs;
+  const auto pair_with = [&](const std::string& certificate) -> auto& {
+    return pairs.get(certificate + '\0' + root.private_key, [&] {
+      return parse_key_pair(certificate, root.private_key);
+    });
+  };
+  const auto& own = pair_with(root.certificate);
+  return own || root.intermediates.empty()
+             ? own
+             : pair_with(root.intermediates.front());
 }
 
 bool needs_intermediate(const model::mesh_root& root, std::int64_t now) {
   if (root.private_key.empty())
     return root.intermediates.empty() ||
            is_past_half_life(root.intermediates.front(), now);
-  auto by = signer_of(root);
+  const auto& by = signer_of(root);
   if (!by)
     return true;
   auto* one = by->chain.front().get();

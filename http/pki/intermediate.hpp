@@ -31,8 +31,9 @@ result<model::mesh_root> with_intermediate(model::mesh_root root,
                                            const std::string& key);
 
 /// The certificate and the key by which the root's certificates are signed: its
-/// own, or those of an intermediate.
-result<key_pair> signer_of(const model::mesh_root& root);
+/// own, or those of an intermediate. They are valid until the next call on this
+/// thread.
+const result<key_pair>& signer_of(const model::mesh_root& root);
 
 /// Whether the intermediate certificate is past half of its time, or absent.
 /// Never of a root with its own key.

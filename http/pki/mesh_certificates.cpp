@@ -393,7 +393,7 @@ result<issued_leaf> sign_for_mesh(certificate_maker& made,
                                   span ttl, std::int64_t now) {
   auto* root = authority.active();
   PRAETOR_ASSERT(root);
-  auto by = signer_of(*root);
+  const auto& by = signer_of(*root);
   if (!by)
     return by.failure();
   auto* issuer = by->chain.front().get();

@@ -62,6 +62,23 @@ TEST_CASE("a root vouches for itself and for the services of its mesh") {
   CHECK(X509_check_purpose(certificate.get(), X509_PURPOSE_SSL_CLIENT, 0) == 1);
 }
 
+TEST_CASE("each of many roots signs with its own key, and no other") {
+  const auto first = authority();
+  const auto issue = [](const model::mesh_authority& mesh) {
+    return issue_leaf({mesh, "dc1", "web", std::chrono::hours(1), now});
+  };
+  for (int count = 0; count < 70; ++count) {
+    auto other = authority();
+    for (const auto& mesh : {first, other}) {
+      const auto leaf = issue(mesh);
+      REQUIRE(leaf);
+      CHECK(is_signed_by(leaf->certificate, mesh.active()->certificate));
+    }
+    other.roots[0].private_key = first.active()->private_key;
+    CHECK_FALSE(issue(other));
+  }
+}
+
 TEST_CASE("the old root vouches for the new one") {
   auto mesh = authority();
   auto& old = mesh.roots.front();
