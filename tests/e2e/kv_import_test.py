@@ -4,12 +4,14 @@
 import base64
 import http.server
 import json
+import socket
+import subprocess
 
 from acl_setup import ACL, create
 from guarded_mesh import serving
 from jwt_issuer import AS_ROOT, start_with_acls
-from node import (Node, check, contains, equal, main, random_address, run, test,
-                  text64)
+from node import (DEADLINE, Node, check, clean_environment, contains, equal,
+                  main, random_address, run, test, text64)
 
 
 def entries(keys, size=1):
@@ -43,6 +45,10 @@ def batches(binary):
     equal(import_and_count_writes(node, numbered(6), 100_000), 3)
     equal(import_and_count_writes(node, numbered(2), 500_000), 2)
     equal(import_and_count_writes(node, ["a", "b", "c//d", "e", "f"]), 3)
+    node.cli("kv", "import", json.dumps([
+        {"key": "twice", "value": text64(value)} for value in "12"])).ok()
+    twice = node.get("/v1/kv/twice")[0]
+    check(twice["CreateIndex"] < twice["ModifyIndex"], "one index for both")
     output = node.cli("kv", "import", entries(["a", "b", "c ", "d"]))
     equal((output.code, output.out), (1, printed(["a", "b"])))
     contains(output.err, "invalid key name")
@@ -93,6 +99,22 @@ def in_doubt(binary):
     contains(output.err, "key app/128 and the next 127, up to app/255")
     contains(output.err, "may have been applied")
     check(paths == ["/v1/txn"] * 2, paths)
+
+
+@test("an interrupted import says that further keys may be written")
+def interrupted(binary):
+    with socket.create_server((random_address(), 0)) as agent:
+        address, port = agent.getsockname()
+        agent.settimeout(DEADLINE)
+        command = subprocess.Popen(
+            [binary, "kv", "import", f"-http-addr={address}:{port}",
+             entries("ab")], env=clean_environment(), text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        with agent.accept()[0]:
+            command.terminate()
+            out, err = command.communicate(timeout=DEADLINE)
+    equal(out, "")
+    contains(err, "128 keys after the last printed one may have been written")
 
 
 if __name__ == "__main__":

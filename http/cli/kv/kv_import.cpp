@@ -2,6 +2,7 @@
 // many keys as possible in one transaction.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/interrupt_guard.hpp"
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/json/members.hpp"
 #include "http/json/write.hpp"
@@ -53,6 +54,10 @@ import_batch first_batch(import_batch entries) {
     bytes += entry.key.size() + entry.value.size();
     if (count == model::txn_operations_max || bytes > import_batch_bytes_max ||
         !fits_transaction(entry.key))
+      break;
+    // The history tells the versions of a key apart by their indexes.
+    if (std::ranges::count(entries.first(count), entry.key,
+                           &kv_import_entry::key) > 0)
       break;
     ++count;
   }
@@ -156,6 +161,10 @@ int kv_import(call& c) {
   if (!prefix.empty())
     for (auto& entry : *entries)
       entry.key = prefix + "/" + entry.key;
+  const interrupt_guard guard(
+      {.notice = "\nUp to " + std::to_string(model::txn_operations_max) +
+                 " keys after the last printed one may have been written "
+                 "too.\n"});
   for (import_batch rest = *entries; !rest.empty();) {
     const auto batch = first_batch(rest);
     if (const int code = batch.size() == 1 ? import_singly(c, *api, batch)

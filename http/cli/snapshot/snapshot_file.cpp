@@ -1,6 +1,6 @@
 #include "http/cli/snapshot/snapshot_file.hpp"
 
-#include "http/cli/snapshot/interrupt_guard.hpp"
+#include "http/cli/interrupt_guard.hpp"
 #include "http/cli/snapshot/progress_line.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
 

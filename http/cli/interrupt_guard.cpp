@@ -1,4 +1,4 @@
-#include "http/cli/snapshot/interrupt_guard.hpp"
+#include "http/cli/interrupt_guard.hpp"
 
 #include <atomic>
 #include <csignal>
