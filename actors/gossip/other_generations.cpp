@@ -48,10 +48,11 @@ constexpr job_kind former_server_job{
     .problem =
         "A server from before a recovery or a restore is running, as seen",
     .advice = "If the reporting server is only a copy of a cluster that still "
-              "works, stop that copy and change nothing else. Otherwise stop "
-              "the former server, which the cluster ignores. To add it as a "
-              "new server, run there: praetor recover -rejoin DATA_DIR. If its "
-              "data is the better one, first run 'praetor doctor' there.",
+              "has its quorum, stop that copy, and run 'praetor doctor' on the "
+              "other servers. Otherwise stop the former server, which the "
+              "cluster ignores. To add it as a new server, run there: praetor "
+              "recover -rejoin DATA_DIR. If its data is the better one, first "
+              "run 'praetor doctor' there.",
     .level = health::severity::error,
     .grace = {}};
 
@@ -478,17 +479,26 @@ void mark_other_generations(const member_reconciler_state& state,
 bool hide_other_generation(const member_reconciler_state& state,
                            const gossip::member& member,
                            storage::member_view& view) {
-  if (!view.is_server || view.state != storage::presence::alive)
+  using storage::presence;
+  if (!view.is_server || view.state == presence::gone)
     return true;
-  const auto claim = state.claims.find(view.id);
-  if (claim == state.claims.end() || !claim->second.relation)
-    return !may_have_other_log(state, member);
-  if (!claim->second.is_foreign())
-    return true;
-  view.state = storage::presence::gone;
   const auto node =
       state.readers->state.newest().shared()->catalog.node(member.name);
-  return node && node->id == view.id && !is_voter(state, view.id);
+  const bool has_node = node && node->id == view.id;
+  if (view.state == presence::alive) {
+    const auto claim = state.claims.find(view.id);
+    if (claim == state.claims.end() || !claim->second.relation)
+      return !may_have_other_log(state, member);
+    if (!claim->second.is_foreign())
+      return true;
+    if (!has_node)
+      return false;
+    view.state = is_voter(state, view.id) ? presence::failed : presence::gone;
+  }
+  // The member may be a copy of the server, which only its address exposes.
+  if (has_node)
+    view.address = node->address;
+  return true;
 }
 
 } // namespace praetor::actors

@@ -55,6 +55,7 @@ constexpr auto rules = std::to_array<rule>({
     {"quorum", "anti-entropy coordinates leader-tasks", scope::outage,
      remainder::nothing},
     {"quorum", "servers members requests slow-requests", scope::outage},
+    {"superseded", "quorum", scope::outage, remainder::nothing},
     {"links", "elections requests slow-requests", scope::hosts_or_server},
     {"raft-log storage-full", "requests leader-tasks", scope::hosts_or_leader},
     {"disk-latency apply-lag", "slow-requests", scope::hosts_or_leader},
@@ -90,8 +91,8 @@ bool explains(const cluster_facts& facts, scope within, const finding& cause,
   if (within == scope::any)
     return true;
   if (within == scope::outage)
-    return !facts.has_leader &&
-           (cause.check == "quorum" || !facts.connection_failure.empty());
+    return !facts.has_leader && (lists("quorum superseded", cause.check) ||
+                                 !facts.connection_failure.empty());
   if (covers(cause.hosts, effect.hosts))
     return true;
   return within != scope::hosts && !effect.hosts.empty() &&

@@ -96,6 +96,8 @@ def returning(binary, home):
     return_and_stop(survivor, lost, elects_first=True)
     check(is_value(client, "after", b"2"), "the acknowledged write")
     until_doctor_says(lost[0], "praetor recover -rejoin")
+    until_doctor_says(lost[0], "stopped all service")
+    check("firewall" not in lost[0].cli("doctor").out, "it blames the network")
     until_doctor_says(survivor, "before a recovery")
     equal([row["Node"] for row in survivor.get("/v1/catalog/service/consul")],
           ["s0"], "the servers in the catalog")

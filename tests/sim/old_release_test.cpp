@@ -86,8 +86,6 @@ TEST_CASE("only a server that responds as an old release is kept apart") {
     const std::size_t writer = seed % server_count;
     const auto second = (writer + 1) % server_count;
     const auto third = (writer + 2) % server_count;
-    cluster.restart_with_old_tag(third);
-    CHECK(cluster.count_replicas(writer, "beside-a-tag") == server_count);
     cluster.restart_as_old_release(third);
     CHECK(cluster.count_replicas(writer, "beside-one") == 2);
     cluster.restart_as_old_release(second);
@@ -96,6 +94,8 @@ TEST_CASE("only a server that responds as an old release is kept apart") {
     cluster.upgrade(second);
     cluster.upgrade(third);
     CHECK(cluster.count_replicas(writer, "upgraded") == server_count);
+    cluster.restart_with_old_tag(third);
+    CHECK(cluster.count_replicas(writer, "beside-a-tag") == server_count);
   }
 }
 

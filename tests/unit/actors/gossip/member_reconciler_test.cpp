@@ -552,6 +552,37 @@ TEST_CASE_FIXTURE(recovery_fixture, "nothing else stops a server") {
   CHECK_FALSE(has_stopped());
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "the copy of a voter neither moves its node "
+                                  "nor keeps it healthy") {
+  lead(true);
+  news(change::joined, make_member("me", true));
+  auto member = make_member("s1", true);
+  const auto home = member.at.host;
+  carrier.said[home + ":8300"].servers = {voter("id-me")};
+  news(change::joined, member);
+  publish_voter("id-s1");
+  world.pass(2 * claim_interval);
+  REQUIRE(catalog().check("s1", "serfHealth")->status == "passing");
+  // The copy takes the name before gossip has declared the voter failed.
+  const auto copy = model::recovered({}, 11);
+  member.at.host = "10.0.0.9";
+  member.tags = gossip::pack_tags(
+      gossip::merge_tags(member.tags, {{"gen", number_to_hex(copy.id.key())}}));
+  carrier.reports[home + ":8300"] = {"id-other"};
+  carrier.reports["10.0.0.9:8300"] = {"id-s1", copy.id.generation, copy};
+  SUBCASE("while it runs") {
+    news(change::updated, member);
+  }
+  SUBCASE("if it fails at once") {
+    member.status = member_status::failed;
+    news(change::failed, member);
+  }
+  world.pass(2 * claim_interval);
+  CHECK(catalog().check("s1", "serfHealth")->status == "critical");
+  CHECK(catalog().node("s1")->address == home);
+  CHECK(superseded_by.empty());
+}
+
 TEST_CASE("a node ends that reaches nobody whom it had to join at its start") {
   keeper_fixture alone(
       pool_join{.at_start = {"10.0.0.1:8301", "10.0.0.2:8301"}});
