@@ -77,6 +77,8 @@ bool accept_facts(server_client_ptr self, const server_client_state::job& job,
 void accept_write(server_client_state& state,
                   const server_client_state::job& job, const std::string& token,
                   const reply_facts& facts) {
+  // There is a leader again, and the next read must show this write.
+  state.outage.are_servers_behind = false;
   if (facts.grant && !facts.state_index && facts.read_from < job.min_index)
     state.store->note_unordered_grant(token, *facts.grant, state.time->now());
 }

@@ -90,9 +90,11 @@ caf::typed_response_promise<model::outcome> propose(server_client_ptr self,
   auto finish = [=](const model::outcome& outcome) mutable {
     auto& state = self->state;
     state.asked.erase(ticket);
-    if (state.ahead && outcome.failure.code == errc::ok &&
-        outcome.index > *state.ahead)
-      raise_floor(state, outcome.index - *state.ahead);
+    if (outcome.failure.code == errc::ok) {
+      state.outage.are_servers_behind = false; // as in `accept_write`
+      if (state.ahead && outcome.index > *state.ahead)
+        raise_floor(state, outcome.index - *state.ahead);
+    }
     promise.deliver(outcome);
   };
   begin_job(

@@ -23,6 +23,9 @@ struct fake_server {
   int probes = 0;
   int status_probes = 0;
   bool is_current = true;
+  agent::service_level level = agent::service_level::full;
+  modify_index applied = UINT64_MAX;
+  modify_index last_min_index = 0;
   server_tag tag{};
   std::string last_target;
   caf::typed_response_promise<remote_reply> held;
@@ -36,14 +39,16 @@ struct fake_server {
           if (known_index_in(request)) {
             ++status_probes;
             if (responds_to_pings)
-              promise.deliver(to_reply({agent::service_level::full, is_current},
-                                       storage::state()));
+              promise.deliver(to_reply({level, is_current}, storage::state()));
             return promise;
           }
           ++requests;
           last_target = request.target;
           held = promise;
-          if (!is_current && terms_of(request, tag).requires_current)
+          const auto terms = terms_of(request, tag);
+          last_min_index = terms.min_index.value_or(0);
+          if ((!is_current && terms.requires_current) ||
+              last_min_index > applied)
             held.deliver(reply(no_leader()));
           else if (responds)
             held.deliver(reply({errc::ok, {}}));
@@ -328,6 +333,53 @@ TEST_CASE_FIXTURE(failover_fixture,
   world.pass(5s);
   CHECK(write->pending());
   CHECK(response_of(call("PUT")).status == 200);
+}
+
+TEST_CASE_FIXTURE(starting_fixture, "a read follows the host's write, even if "
+                                    "all servers were behind just before") {
+  join();
+  const auto write = [&](modify_index index) {
+    for (auto& [name, server] : servers.by_address) {
+      server.responds = false;
+      server.applied = index;
+      server.requests = 0;
+    }
+    const auto written = call("PUT");
+    for (auto& [name, server] : servers.by_address) {
+      server.responds = true;
+      if (server.requests > 0)
+        world.inside(server.actor, [&held = server.held, index] {
+          remote_reply reply{.status = 200, .facts = {.changed_at = index}};
+          reply.facts.read_from = index;
+          seal(reply);
+          held.deliver(reply);
+        });
+    }
+    REQUIRE(response_of(written).status == 200);
+  };
+  const auto min_index_of_read = [&] {
+    for (auto& [name, server] : servers.by_address)
+      server.last_min_index = UINT64_MAX;
+    remote_request request{9, "web1", "GET", "/v1/kv/a?stale", {}, {}};
+    request.plan.subject_index = 5;
+    const auto read =
+        world.ask<remote_reply>(gateway, at::call::value, request);
+    world.pass(5s);
+    REQUIRE(response_of(read).status == 200);
+    modify_index lowest = UINT64_MAX;
+    for (const auto& [name, server] : servers.by_address)
+      lowest = std::min(lowest, server.last_min_index);
+    return lowest;
+  };
+  write(9);
+  for (auto& [name, server] : servers.by_address) {
+    server.level = agent::service_level::stale_reads;
+    server.is_current = server.confirms_leader = false;
+    server.applied = 5;
+  }
+  REQUIRE(min_index_of_read() == 5);
+  write(10);
+  CHECK(min_index_of_read() == 10);
 }
 
 TEST_CASE_FIXTURE(failover_fixture, "a renewal bypasses large writes") {
