@@ -491,9 +491,14 @@ bool hide_other_generation(const member_reconciler_state& state,
       return !may_have_other_log(state, member);
     if (!claim->second.is_foreign())
       return true;
+    const bool votes = is_voter(state, view.id);
+    // The claim may be that of a copy with another name. The tag tells, except
+    // in generation zero.
+    if (votes && !may_have_other_log(state, member))
+      return own_key(state) != 0;
     if (!has_node)
       return false;
-    view.state = is_voter(state, view.id) ? presence::failed : presence::gone;
+    view.state = votes ? presence::failed : presence::gone;
   }
   // The member may be a copy of the server, which only its address exposes.
   if (has_node)

@@ -570,15 +570,24 @@ TEST_CASE_FIXTURE(keeper_fixture, "the copy of a voter neither moves its node "
       gossip::merge_tags(member.tags, {{"gen", number_to_hex(copy.id.key())}}));
   carrier.reports[home + ":8300"] = {"id-other"};
   carrier.reports["10.0.0.9:8300"] = {"id-s1", copy.id.generation, copy};
+  std::string health = "critical";
   SUBCASE("while it runs") {
     news(change::updated, member);
+  }
+  SUBCASE("but a voter beside its renamed copy stays healthy") {
+    carrier.reports.erase(home + ":8300");
+    member.name = "copy";
+    news(change::joined, member);
+    world.pass(2 * claim_interval);
+    news(change::updated, make_member("s1", true));
+    health = "passing";
   }
   SUBCASE("if it fails at once") {
     member.status = member_status::failed;
     news(change::failed, member);
   }
   world.pass(2 * claim_interval);
-  CHECK(catalog().check("s1", "serfHealth")->status == "critical");
+  CHECK(catalog().check("s1", "serfHealth")->status == health);
   CHECK(catalog().node("s1")->address == home);
   CHECK(superseded_by.empty());
 }
