@@ -238,7 +238,8 @@ e2e_alone = ['bundles_test', 'busy_test', 'churn_test', 'cluster_test',
 e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
 e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3,
-  'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
+  'package_test': 2, 'ui_test': 1, 'ttl_test': 1,
+  'unsupported_release_test': 1}
 e2e_exhaustive = ['gibibyte_snapshot_test', 'noisy_client_test',
   'cloud_init_test',
   'docker_workflow_test', 'doctor_sweep_test', 'neighbours_test']

@@ -55,8 +55,10 @@ def waits(binary, home, old_release):
     until("a new report", lambda: "EventMemberJoin" in first.log().rsplit(
         "EventMemberFailed", 1)[1])
     # A follower of the leader would have the entry well within this time.
-    for number in range(20):
-        first.put("/v1/kv/c", str(number))
+    # One read may take all of it, while the server waits for a leader.
+    end = time.monotonic() + 2
+    while time.monotonic() < end:
+        first.put("/v1/kv/c", str(time.monotonic()))
         time.sleep(0.1)
         check(not is_value(last, "b", b"1", "&stale"), "it has caught up")
     last.stop()
