@@ -18,6 +18,7 @@
 #include <filesystem>
 #include <istream>
 #include <ostream>
+#include <utility>
 
 namespace praetor::actors {
 namespace {
@@ -183,14 +184,36 @@ plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
   return made;
 }
 
+// Former servers that have seen these run beside them take their generation for
+// a copy, which stops no server. They do not know the next one.
+plan plan_next_generation(const std::vector<survivor>& all) {
+  plan made;
+  for (const auto& one : all) {
+    made.steps.push_back({step_kind::name_servers, &one});
+    made.servers.push_back(one.id);
+  }
+  std::ranges::sort(made.servers);
+  made.text =
+      "These are all voting servers of an earlier recovery, and they can start "
+      "without a repair.\nIf they were a copy that is now to replace a lost "
+      "cluster, apply this plan. It begins a new generation, so that a server "
+      "of that cluster stops serving when it returns. Writes that only that "
+      "cluster had are lost.\n";
+  return made;
+}
+
 plan make_plan(const std::vector<survivor>& all, bool others_run) {
   PRAETOR_ASSERT(!all.empty());
-  auto& members =
-      std::max_element(all.begin(), all.end(), is_older)->members.voters;
+  const auto& newest = *std::max_element(all.begin(), all.end(), is_older);
+  const auto& members = newest.members.voters;
   auto left = std::count_if(all.begin(), all.end(), [&](auto& one) {
     return one.damage.empty() &&
            std::binary_search(members.begin(), members.end(), one.id);
   });
+  const auto& identity = newest.state.identity;
+  if (!others_run && identity && !identity->recovered_from.empty() &&
+      std::cmp_equal(left, members.size()) && all.size() == members.size())
+    return plan_next_generation(all);
   bool has_majority = static_cast<std::size_t>(left) * 2 > members.size();
   return others_run || has_majority ? plan_joining(all)
                                     : plan_going_on(all, members.size());

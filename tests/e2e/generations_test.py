@@ -313,6 +313,18 @@ def copy_of_failed(binary, home):
         until("a write", lambda server=server: server.http(
             "PUT", "/v1/kv/d", "1").status == 200)
         check("stopped serving" not in server.log(), server.log())
+    # The cluster is lost after all, and the operator recovers the copy.
+    for server in *others, copy:
+        server.kill()
+    contains(recover(binary, copy).ok().out, "begins a new generation")
+    copy.start().put("/v1/kv/e", "1")
+    for server in others:
+        server.launch()
+    for server in others:
+        until("it has stopped", lambda server=server: (
+            copy.cli("join", server.address)
+            and "stopped serving" in server.log()), 90, 1)
+    check(is_value(copy, "e", b"1"), "the acknowledged write")
 
 
 @test("two recoveries of the same data are two generations")
