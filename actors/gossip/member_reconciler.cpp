@@ -332,8 +332,8 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   else
     state.server_members.erase(one.name);
   note_home(state, one);
-  if (heard->what != gossip::change::updated)
-    state.claims.erase(tag(one, "id"));
+  if (heard->what != gossip::change::updated && !state.claims.empty())
+    state.claims.erase({tag(one, "id"), record_of(one).address});
   note_pruned_server(state, *heard);
   if (heard->what == gossip::change::reaped) {
     // The catalogue treats a reaped member like one that has left.

@@ -132,7 +132,8 @@ struct member_reconciler_state : member_reconciler_parts {
   bool changing = false; // a change of Raft's configuration is under way
   /// Servers in Raft whose removal is recorded, and since when.
   std::map<node_id, instant> being_removed;
-  std::map<node_id, server_claim> claims;
+  /// By ID and address, because a copy of a server has its ID.
+  std::map<std::pair<node_id, std::string>, server_claim> claims;
   /// Agents of the catalog that gossip has not reported, by their names in
   /// lower case, and for how long this server has led without them.
   std::map<std::string, span> unlisted;

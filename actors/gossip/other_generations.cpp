@@ -87,6 +87,15 @@ bool may_have_other_log(const member_reconciler_state& state,
          record_of(member).generation_key != own_key(state);
 }
 
+// Null until the member has responded at its present address.
+template <class State>
+auto* claim_of(State& state, const gossip::member& member) {
+  const auto server = record_of(member);
+  const auto claim = state.claims.find({server.id, server.address});
+  return claim != state.claims.end() && claim->second.relation ? &claim->second
+                                                               : nullptr;
+}
+
 // For a server that names no cluster.
 void ask_members(member_reconciler_ptr self, const std::string& address,
                  const node_id& id, const log_handler& done) {
@@ -146,13 +155,16 @@ void set_home(member_reconciler_state& state, const node_id& id,
     state.readers->raft.set_server_homes(state.homes);
 }
 
-// Where the server was when this log last noted it; empty if that is unknown.
+// Where the server was when it last had this log; empty if that is unknown.
 std::string recorded_address(const member_reconciler_state& state,
                              const node_id& id) {
   const auto newest = state.readers->state.newest();
   if (const auto node = newest->catalog.node_by_id(id))
     if (auto instance = storage::server_instance(newest->catalog, node->name))
       return host_and_port(node->address, instance->port);
+  // The roster follows gossip, and so may have the address of a copy.
+  if (const auto home = state.homes.find(id); home != state.homes.end())
+    return home->second;
   const auto& roster = newest->journal.roster().servers;
   const auto listed = std::ranges::find(roster, id, &model::raft_server::id);
   return listed == roster.end() ? std::string() : listed->address;
@@ -325,7 +337,7 @@ void on_relation(member_reconciler_ptr self, const server_record& server,
                  const reported_log& reported) {
   auto& state = self->state;
   const auto relation = reported.relation;
-  const auto claim = state.claims.find(server.id);
+  const auto claim = state.claims.find({server.id, server.address});
   if (claim == state.claims.end())
     return;
   if (std::exchange(claim->second.relation, relation) != relation &&
@@ -357,14 +369,14 @@ void report_foreign_servers(member_reconciler_state& state) {
   std::string former_names;
   std::string other_names;
   for (const auto& [name, member] : state.server_members) {
-    const auto claim = state.claims.find(tag(member, "id"));
-    if (member.status != gossip::member_status::alive ||
-        claim == state.claims.end() || !claim->second.is_foreign())
+    auto* claim = claim_of(state, member);
+    if (member.status != gossip::member_status::alive || !claim ||
+        !claim->is_foreign())
       continue;
     foreign.servers.push_back(record_of(member));
-    log_foreign_server(state, foreign.servers.back(), claim->second);
-    auto& names = claim->second.relation == log_relation::earlier ? former_names
-                                                                  : other_names;
+    log_foreign_server(state, foreign.servers.back(), *claim);
+    auto& names =
+        claim->relation == log_relation::earlier ? former_names : other_names;
     names += (names.empty() ? "" : ", ") + name;
   }
   auto& shared = *state.readers;
@@ -440,7 +452,8 @@ void review_generations(member_reconciler_ptr self,
   forget_homes_of_former_servers(state);
   auto former_claims = std::exchange(state.claims, {});
   for (const auto& server : servers_to_ask(state)) {
-    auto& claim = state.claims[server.id] = former_claims[server.id];
+    const std::pair key(server.id, server.address);
+    auto& claim = state.claims[key] = former_claims[key];
     if (state.time->now() < claim.due)
       continue;
     claim.due = state.time->now() + claim_interval;
@@ -468,11 +481,12 @@ void mark_other_generations(const member_reconciler_state& state,
     });
     if (server.state != raft::seen_server::presence::alive || is_settled)
       continue;
-    const auto claim = state.claims.find(server.id);
-    const bool has_responded =
-        claim != state.claims.end() && claim->second.relation;
-    server.is_of_other_cluster = has_responded && claim->second.is_foreign();
-    server.stays_out |= !has_responded || server.is_of_other_cluster;
+    const auto member = state.server_members.find(server.name);
+    const auto* claim = member == state.server_members.end()
+                            ? nullptr
+                            : claim_of(state, member->second);
+    server.is_of_other_cluster = claim && claim->is_foreign();
+    server.stays_out |= !claim || server.is_of_other_cluster;
   }
 }
 
@@ -486,19 +500,14 @@ bool hide_other_generation(const member_reconciler_state& state,
       state.readers->state.newest().shared()->catalog.node(member.name);
   const bool has_node = node && node->id == view.id;
   if (view.state == presence::alive) {
-    const auto claim = state.claims.find(view.id);
-    if (claim == state.claims.end() || !claim->second.relation)
+    const auto* claim = claim_of(state, member);
+    if (!claim)
       return !may_have_other_log(state, member);
-    if (!claim->second.is_foreign())
+    if (!claim->is_foreign())
       return true;
-    const bool votes = is_voter(state, view.id);
-    // The claim may be that of a copy with another name. The tag tells, except
-    // in generation zero.
-    if (votes && !may_have_other_log(state, member))
-      return own_key(state) != 0;
     if (!has_node)
       return false;
-    view.state = votes ? presence::failed : presence::gone;
+    view.state = is_voter(state, view.id) ? presence::failed : presence::gone;
   }
   // The member may be a copy of the server, which only its address exposes.
   if (has_node)

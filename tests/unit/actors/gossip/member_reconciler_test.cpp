@@ -574,6 +574,11 @@ TEST_CASE_FIXTURE(keeper_fixture, "the copy of a voter neither moves its node "
   SUBCASE("while it runs") {
     news(change::updated, member);
   }
+  SUBCASE("just after the voter has responded") {
+    publish_voter("id-unseen"); // all voters are asked where this one has run
+    world.pass(2 * claim_interval);
+    news(change::updated, member);
+  }
   SUBCASE("but a voter beside its renamed copy stays healthy") {
     carrier.reports.erase(home + ":8300");
     member.name = "copy";
@@ -590,6 +595,20 @@ TEST_CASE_FIXTURE(keeper_fixture, "the copy of a voter neither moves its node "
   CHECK(catalog().check("s1", "serfHealth")->status == health);
   CHECK(catalog().node("s1")->address == home);
   CHECK(superseded_by.empty());
+}
+
+TEST_CASE_FIXTURE(recovery_fixture,
+                  "a copy stops no server whose catalog lacks "
+                  "the voter") {
+  news(change::joined, make_member("s1", true));
+  // The roster has followed gossip to the copy.
+  auto state = std::make_shared<storage::state>();
+  state->journal.begin(1);
+  state->journal.set_roster({.servers = {{"id-s1", "s1", "10.0.0.9:8300"}}});
+  raft.readers->state.publish(state);
+  carrier.reports["10.0.0.2:8300"] = {"id-other"};
+  show("s1", "10.0.0.9", child);
+  CHECK_FALSE(has_stopped());
 }
 
 TEST_CASE("a node ends that reaches nobody whom it had to join at its start") {
