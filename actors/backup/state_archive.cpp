@@ -12,10 +12,15 @@
 
 #include <uv.h>
 
+#include <deque>
+
 namespace praetor::actors {
 namespace {
 
 constexpr const char* producer = "praetor";
+
+// A larger state is encoded twice instead of being held in memory.
+constexpr std::uint64_t kept_bytes_max = std::uint64_t{16} << 20;
 
 storage::state archived_part_of(storage::state what) {
   // A restore that is under way does not belong in an archive.
@@ -78,9 +83,24 @@ archive_encoder::archive_encoder(const storage::state& contents,
               "-" + std::to_string(now_ms);
   if (format == archive_format::praetor)
     facts_.producer = producer;
-  for (auto measured = begin_stream(format); auto size = measured().size();)
-    facts_.size += size;
-  next_state_chunk_ = begin_stream(format);
+  std::deque<std::string> kept;
+  for (const auto measured = begin_stream(format);;) {
+    auto chunk = measured();
+    if (chunk.empty())
+      break;
+    facts_.size += chunk.size();
+    if (facts_.size <= kept_bytes_max)
+      kept.push_back(std::move(chunk));
+  }
+  if (facts_.size > kept_bytes_max)
+    next_state_chunk_ = begin_stream(format);
+  else
+    next_state_chunk_ = [chunks = std::move(kept)]() mutable {
+      chunks.emplace_back(); // marks the end
+      auto next = std::move(chunks.front());
+      chunks.pop_front();
+      return next;
+    };
   writer_ = std::make_unique<http::archive_writer>(facts_, now_ms / 1000);
 }
 

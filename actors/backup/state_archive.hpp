@@ -1,7 +1,7 @@
 #pragma once
 
 // Converts between a state and a snapshot archive, in praetor's format or in
-// Consul's. Neither direction holds the archive in memory.
+// Consul's. Neither direction holds a large archive in memory.
 
 #include "http/records/operator/snapshot_archive.hpp"
 #include "http/rendered.hpp"
@@ -17,8 +17,8 @@ enum class archive_format : std::uint8_t { praetor, consul };
 
 class archive_encoder {
 public:
-  /// Encodes the state once to measure it. `now_ms` is the time in milliseconds
-  /// since 1970, for the archive's ID.
+  /// Encodes the state, because an archive begins with its size. `now_ms` is
+  /// the time in milliseconds since 1970, for the archive's ID.
   archive_encoder(const storage::state& contents, std::uint64_t in_term,
                   std::int64_t now_ms,
                   archive_format format = archive_format::praetor);
