@@ -328,7 +328,10 @@ result<std::unique_ptr<node>> node::make(agent_config config,
   auto on_accept = [&metrics = made->collected, &core] {
     metrics_recorder(metrics.get(), &core).count("rpc.accept_conn");
   };
-  auto carrier = make_carrier(made->system, core, made->config, made->id,
+  // A client agent connects only for its clients, whose requests then need not
+  // change threads.
+  auto& link_loop = made->config.server ? core : *made->loops.front();
+  auto carrier = make_carrier(made->system, link_loop, made->config, made->id,
                               made->certificates.links(), on_accept);
   if (!carrier)
     return carrier.failure();

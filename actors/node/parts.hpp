@@ -60,8 +60,8 @@ public:
   system_config caf_config{config};
   caf::actor_system system{caf_config};
   loop_plan plan = plan_loops(config.performance, process_cpu_budget());
-  /// Of Raft, gossip and the connections between nodes, which never queue
-  /// behind clients.
+  /// Of Raft, gossip and a server's connections to other nodes, which never
+  /// queue behind clients.
   std::unique_ptr<io::loop> core_loop;
   std::vector<std::unique_ptr<io::loop>> loops; // of the clients
   /// Servers only. The first applies the log, and may be busy for seconds. The

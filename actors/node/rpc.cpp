@@ -45,7 +45,8 @@ void node_services::spawn_client(const node_environment& environment) {
   auto made = std::make_shared<server_client_parts>();
   core.readers = made->readers = std::make_shared<shared_state>();
   core.readers->metrics = environment.collected;
-  made->time = environment.core_loop.time;
+  const auto& first = environment.client_loops.front(); // that of the carrier
+  made->time = first.time;
   made->carrier = environment.carrier;
   made->leader_wait = config.performance.rpc_hold_timeout;
   made->seed = random_seed();
@@ -62,8 +63,8 @@ void node_services::spawn_client(const node_environment& environment) {
         config.outage.serve_stale && (was_discarded || store_->cluster().key());
     made->writer = spawn_answer_writer(system, last_answers);
   }
-  core.cluster = io::spawn_main(system, environment.core_loop.loop,
-                                server_client, std::move(made));
+  core.cluster =
+      io::spawn_main(system, first.loop, server_client, std::move(made));
 }
 
 void node_services::spawn_agent_cache(const node_environment& environment) {

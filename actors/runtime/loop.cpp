@@ -346,7 +346,9 @@ void loop::on_turn() {
   }
   turn_began_ = now;
   idle_ = idle;
-  if (!ready_.empty()) // a callback has evicted a memory charge
+  // A callback has evicted a memory charge, or the work below may send on a
+  // link, which has already written this turn's output.
+  if (!ready_.empty() || turns_of(*this).fair_work.has_queued())
     uv_async_send(&wake_);
   turns_of(*this).fair_work.run(*this, instant{std::chrono::nanoseconds(now)});
   if (polls_)

@@ -4,6 +4,7 @@
 
 #include "actors/lookups/servers/server_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/wake_batch.hpp"
 #include "protocol/base/errors.hpp"
 
 namespace praetor::actors {
@@ -61,6 +62,7 @@ void ask_first_server(server_client_ptr self,
   auto id = self->state.selector.chosen();
   auto receiver = receiver_for(self->state, *job, which);
   auto serial = track_attempt(self, job);
+  io::wake_batch::note_other_thread(); // the loop may poll for the reply
   request(self, receiver, what...)
       .then_take(
           [=, done = std::move(done)](Reply& reply) mutable {
