@@ -91,13 +91,17 @@ def requests(binary, home):
     key = "/v1/kv/payroll"
     reader = site.client("reader").start()
     reader.put(key)
-    reader.get(key)
+    # The agent resolves this token only after its first lookup.
+    payroll = {"X-Consul-Token": site.token(
+        'key "payroll" { policy = "read" } agent "reader" { policy = "read" }')}
+    reader.get(key, headers=payroll)
+    reader.get("/v1/agent/self", headers=payroll)
     reader.http("DELETE", key).ok()
     held = []
 
     def traffic():
         held.extend(full.connect() for _ in range(2))
-        reader.http("GET", key)
+        reader.http("GET", key, headers=payroll)
         web.dns("SHOP.service.consul")
         site.first.get("/v1/health/service/shop")
         for _ in range(3):

@@ -41,8 +41,11 @@ bool admit_active_request(http_session_state& session, const open_request& call,
       (services.has_no_state ||
        defers_to_leader(routed.placement.node, services.readers->source()));
   session.usage.count(services, request, routed, !is_forwarded);
-  if (session.outcome.on_routed(services, request, routed,
-                                session.usage.client()))
+  // The account changes when a client agent resolves the token, but the lookup
+  // stays the same.
+  const auto reader =
+      token.empty() ? session.usage.client() : client_of(token, {});
+  if (session.outcome.on_routed(services, request, routed, reader))
     session.outcome.await_name(services,
                                {.address = session.stream->peer_address()},
                                session.usage.client(), request);
