@@ -77,7 +77,10 @@ def through_client(binary, home):
     check(check_removal_through_client(server, binary, home), "the lock")
 
 
-@test("its early probe also reaches a server of the previous release")
+@test(
+    "its early probe also reaches a server of the previous release",
+    extended=True,
+)
 def older_server(binary, home, released):
     server = Node(released, "-node=s").start()
     check_removal_through_client(server, binary, home)
