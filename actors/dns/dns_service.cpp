@@ -48,9 +48,9 @@ void dns_service::spawn(caf::actor_system& system, io::loop_ref where,
 void dns_service::configure(const agent_config& config) {
   PRAETOR_ASSERT(responder);
   caf::anon_send(responder, at::reload::value, rules_of(config));
-  for (auto& one : {responder, of_other_nodes})
-    if (one)
-      caf::anon_send(one, at::reload::value, freshness_of(config));
+  caf::anon_send(responder, at::reload::value, freshness_of(config));
+  for (auto& one : of_other_nodes)
+    caf::anon_send(one, at::reload::value, freshness_of(config));
   if (!on)
     return;
   on->post([upstream = recursors, all = config.recursors,

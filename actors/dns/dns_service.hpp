@@ -17,8 +17,8 @@ dns_responder_actor spawn_dns_responder(caf::actor_system& system,
 
 struct dns_service {
   dns_responder_actor responder;
-  /// Answers what agents without a state ask; their questions bring the rules.
-  dns_responder_actor of_other_nodes;
+  /// These answer what client agents ask, whose questions bring the rules.
+  std::vector<dns_responder_actor> of_other_nodes;
   std::shared_ptr<io::dns_upstream> recursors;
   io::loop* on = nullptr; // null on a simulated node, which has no recursors
 

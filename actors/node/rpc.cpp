@@ -97,32 +97,35 @@ void node_services::spawn_agent_cache(const node_environment& environment) {
     loop->services.views = views;
 }
 
-// What others ask is carried out beside what the clients of the first loop
-// ask.
-void node_services::spawn_rpc_server(const node_environment& environment) {
+// Each client loop executes the requests of some of the other nodes.
+void node_services::spawn_rpc_servers(const node_environment& environment) {
   auto& system = *environment.system;
   const auto& config = facts->config;
-  const auto& first = environment.client_loops.front();
-  auto made = std::make_shared<rpc_server_parts>();
-  made->with = &per_loop.front()->services;
-  made->carrier = environment.carrier;
-  made->seed = random_seed();
-  made->body_bytes_max = make_bounds(config).body_bytes_for;
-  made->notifier = spawn_change_notifier(
-      system, first, core.keeper, record_bytes_limit(environment.memory_bytes));
-  upkeep = caf::actor_cast<caf::actor>(made->notifier);
-  dns_helpers help;
-  help.cluster = core.cluster;
-  help.datacenters = datacenters_;
-  help.access = access.on(0);
-  help.serving = made->with->usage ? made->with : nullptr;
-  made->dns =
-      spawn_dns_responder(system, first, config, core.readers, std::move(help));
-  dns.of_other_nodes = made->dns;
-  rpc_server =
-      io::spawn_main(system, first.loop, actors::rpc_server, std::move(made));
-  environment.carrier->offer(rpc_server_name,
-                             caf::actor_cast<caf::actor>(rpc_server));
+  rpc_server_parts common;
+  common.carrier = environment.carrier;
+  common.body_bytes_max = make_bounds(config).body_bytes_for;
+  common.notifier = spawn_change_notifier(
+      system, environment.client_loops.front(), core.keeper,
+      record_bytes_limit(environment.memory_bytes));
+  upkeep = caf::actor_cast<caf::actor>(common.notifier);
+  std::vector<io::placed_actor> placed;
+  for (const auto& where : environment.client_loops) {
+    auto made = std::make_shared<rpc_server_parts>(common);
+    made->with = &per_loop[placed.size()]->services;
+    made->seed = random_seed();
+    dns_helpers help;
+    help.cluster = core.cluster;
+    help.datacenters = datacenters_;
+    help.access = made->with->access;
+    help.serving = made->with->usage ? made->with : nullptr;
+    made->dns = dns.of_other_nodes.emplace_back(spawn_dns_responder(
+        system, where, config, core.readers, std::move(help)));
+    rpc_servers.push_back(
+        io::spawn_main(system, where.loop, rpc_server, std::move(made)));
+    placed.push_back(
+        {where.loop, caf::actor_cast<caf::actor>(rpc_servers.back())});
+  }
+  environment.carrier->offer_each(rpc_server_name, std::move(placed));
   auto gate = io::spawn_main(system, environment.core_loop.loop, peer_gate,
                              core.cluster);
   environment.carrier->offer(cluster_client_name,

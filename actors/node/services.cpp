@@ -34,7 +34,7 @@ void node_services::spawn(const node_environment& environment) {
   spawn_loop_services(environment);
   spawn_agent_cache(environment);
   if (config().server)
-    spawn_rpc_server(environment);
+    spawn_rpc_servers(environment);
   spawn_dns(environment);
 }
 
@@ -88,7 +88,9 @@ void node_services::spawn_agent(const node_environment& environment) {
     return actors;
   };
   context->dns_responder = [this] { return dns.responder; };
-  context->rpc_server = [this] { return rpc_server; };
+  context->rpc_server = [this] {
+    return rpc_servers.empty() ? rpc_server_actor() : rpc_servers.front();
+  };
   if (store_) {
     context->since_outage = [store = store_, time = context->time] {
       return store->since_outage(time->now());

@@ -71,7 +71,7 @@ public:
   node_access access;
   unsent_answers unsent;
   std::vector<std::unique_ptr<loop_services>> per_loop;
-  rpc_server_actor rpc_server;               // of a server
+  std::vector<rpc_server_actor> rpc_servers; // of a server, one for each loop
   std::shared_ptr<answer_file> last_answers; // of a client agent with a disk
   /// Keeps the store current on a client agent, and sends notices on a server.
   caf::actor upkeep;
@@ -93,7 +93,7 @@ private:
   // rpc.cpp
   void spawn_client(const node_environment& environment);
   void spawn_agent_cache(const node_environment& environment);
-  void spawn_rpc_server(const node_environment& environment);
+  void spawn_rpc_servers(const node_environment& environment);
 
   datacenters_actor datacenters_;
   std::shared_ptr<storage::undo_files> undo_files_; // of a server

@@ -36,7 +36,7 @@ struct turn_state {
   /// because they all send their next request at the same time.
   std::shared_ptr<fair_poll> clients;
   std::shared_ptr<fair_poll> watchers;
-  /// The connections of client agents to a server; null on other loops.
+  /// The connections of client agents to a server; null on loops without any.
   std::shared_ptr<fair_poll> agents;
   /// Since when actors have had more messages than a turn has time for.
   std::optional<instant> behind_since;

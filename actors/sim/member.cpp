@@ -56,7 +56,9 @@ member::member(member_parts parts)
   node_environment environment;
   environment.system = &system_;
   environment.core_loop.time = parts.time;
-  environment.client_loops = {environment.core_loop};
+  // As on a real server, other nodes are divided between several loops.
+  environment.client_loops.assign(parts.config.server ? 2 : 1,
+                                  environment.core_loop);
   environment.carrier = parts.carrier;
   environment.open_disk = [&] {
     return std::make_unique<borrowed_disk>(*parts.disk);
@@ -82,7 +84,8 @@ member::member(member_parts parts)
       parts.config.checks_policy.status_max_age > span{};
   services_->configure(parts.config, std::move(services), std::move(checks),
                        std::move(parts.kept));
-  parts.rules->on_start(parts.number, services_->per_loop.front()->services);
+  for (const auto& loop : services_->per_loop)
+    parts.rules->on_start(parts.number, loop->services);
 }
 
 member::~member() = default;
@@ -248,11 +251,14 @@ void member::end() {
   adopt(agent());
   adopt(cluster());
   adopt(dns());
-  adopt(services_->dns.of_other_nodes);
-  adopt(services_->rpc_server);
+  for (const auto& responder : services_->dns.of_other_nodes)
+    adopt(responder);
+  for (const auto& server : services_->rpc_servers)
+    adopt(server);
   adopt(services_->upkeep);
   adopt(services_->access.housekeeper);
-  adopt(serving.watches);
+  for (const auto& loop : services_->per_loop)
+    adopt(loop->services.watches);
   adopt(serving.snapshot_archiver);
   if (serving.views)
     adopt(serving.views->actor());

@@ -27,6 +27,10 @@ public:
   void offer(caf::atom_value name, caf::actor who) override {
     by_.offer(whose_, name, std::move(who));
   }
+  void offer_each(caf::atom_value name,
+                  std::vector<io::placed_actor> all) override {
+    by_.offer_each(whose_, name, all);
+  }
   void start() override {}
   void stop() override {}
 
@@ -178,9 +182,17 @@ caf::actor network::reach(sender from, const std::string& address,
 }
 
 void network::offer(sender by, caf::atom_value name, caf::actor who) {
-  if (is_alive(by))
-    stations_[by.server].offers[name] =
-        caf::actor_cast<caf::strong_actor_ptr>(std::move(who));
+  offer_each(by, name, {{nullptr, std::move(who)}});
+}
+
+void network::offer_each(sender by, caf::atom_value name,
+                         const std::vector<io::placed_actor>& all) {
+  if (!is_alive(by))
+    return;
+  auto& actors = stations_[by.server].offers[name];
+  actors.clear();
+  for (const auto& one : all)
+    actors.push_back(caf::actor_cast<caf::strong_actor_ptr>(one.who));
 }
 
 void network::note(const letter& one, char what) {
@@ -367,7 +379,7 @@ caf::strong_actor_ptr network::offered(std::size_t by,
                                        caf::atom_value name) const {
   auto& offers = stations_[by].offers;
   auto found = offers.find(name);
-  return found == offers.end() ? nullptr : found->second;
+  return found == offers.end() ? nullptr : found->second.front();
 }
 
 // -- to the receiver ---------------------------------------------------------
@@ -411,7 +423,8 @@ void network::deliver(const letter& one) {
     what->sender = make_asker(*this, one.id, {one.to, one.to_life});
     what->mid = one.mid;
   }
-  found->second->enqueue(std::move(what), nullptr);
+  const auto& actors = found->second;
+  actors[one.from.server % actors.size()]->enqueue(std::move(what), nullptr);
 }
 
 void network::answer(std::uint64_t id, sender by, caf::mailbox_element& what) {

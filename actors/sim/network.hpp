@@ -70,7 +70,7 @@ struct station {
   /// The number of starts. Messages to an earlier life are lost.
   std::uint64_t life = 0;
   std::optional<instant> misled_until = {}; // see `network::is_misled`
-  std::map<caf::atom_value, caf::strong_actor_ptr> offers;
+  std::map<caf::atom_value, std::vector<caf::strong_actor_ptr>> offers;
   /// Events that wait while the node is paused.
   std::deque<timeline::work> held;
 };
@@ -185,6 +185,8 @@ public:
   caf::actor reach(sender from, const std::string& address,
                    caf::atom_value name, io::priority by);
   void offer(sender by, caf::atom_value name, caf::actor who);
+  void offer_each(sender by, caf::atom_value name,
+                  const std::vector<io::placed_actor>& all);
   /// Whether the node is still in that life.
   bool is_alive(const sender& one) const {
     return stations_[one.server].is_up &&

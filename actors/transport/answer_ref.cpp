@@ -18,8 +18,8 @@ class answer_ref final : public caf::monitorable_actor {
 public:
   answer_ref(caf::actor_config& config, std::shared_ptr<link_core> core,
              const std::shared_ptr<connection>& to, std::shared_ptr<outbox> box)
-      : monitorable_actor(config), core_(std::move(core)), to_(to),
-        gauge_(to->gauge()), box_(std::move(box)) {}
+      : monitorable_actor(config), core_(std::move(core)), loop_(to->home().on),
+        to_(to), gauge_(to->gauge()), box_(std::move(box)) {}
   const char* name() const override { return "answer_ref"; }
 
   bool queues(const remote_reply& head, std::size_t body_bytes) const {
@@ -38,7 +38,7 @@ public:
       reply.id = id;
       reply.unencoded =
           std::make_unique<remote_reply>(content.get_as<remote_reply>(0));
-    } else if (core_->on.on_thread() && box_->empty()) {
+    } else if (loop_.on_thread() && box_->empty()) {
       if (auto to = to_.lock(); to && to->is_up())
         to->respond(id, content);
       return;
@@ -48,7 +48,7 @@ public:
     const auto size = reply.frame.size();
     *gauge_ += size;
     if (!box_->put(reply, false, [this] {
-          core_->on.post([to = to_, box = box_] { flush(to, *box); });
+          loop_.post([to = to_, box = box_] { flush(to, *box); });
         }))
       *gauge_ -= size;
   }
@@ -67,6 +67,7 @@ private:
   }
 
   std::shared_ptr<link_core> core_;
+  loop& loop_;
   std::weak_ptr<connection> to_;
   byte_gauge gauge_;
   std::shared_ptr<outbox> box_;

@@ -32,6 +32,13 @@ inline constexpr const char* anonymous_prefix = "anonymous@";
 /// By datacenter: the "host:port" of mesh gateways that lead to its servers.
 using gateway_routes = std::map<std::string, std::vector<std::string>>;
 
+class loop;
+
+struct placed_actor {
+  loop* where = nullptr;
+  caf::actor who;
+};
+
 /// Errors of requests to another node. After the last one the request may have
 /// been executed; after the others it is certain that no actor there saw it.
 ///   caf::sec::cannot_connect_to_node  no connection to that address
@@ -53,6 +60,13 @@ public:
 
   /// Offers an actor of this node to all others. To be called before `start`.
   virtual void offer(caf::atom_value name, caf::actor who) = 0;
+
+  /// Offers several actors under one name, which only one name may do. All
+  /// messages of a node go to the same one, also on a later connection. A
+  /// carrier may serve the connection of a client agent on that actor's loop.
+  virtual void offer_each(caf::atom_value name, std::vector<placed_actor> all) {
+    offer(name, std::move(all.front().who));
+  }
 
   /// Changes the limit of connections from one address, if the carrier has one.
   /// Any thread.

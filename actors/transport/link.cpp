@@ -2,7 +2,6 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/job_board.hpp"
-#include "actors/runtime/turn.hpp"
 #include "actors/transport/link_channel.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -30,15 +29,16 @@ constexpr int ticks_per_look = 64;
 /// Servers accept few anonymous connections, so those are closed sooner.
 constexpr int ticks_per_anonymous_look = 4;
 
-/// Connections whose time limits are checked in one turn. Each may need a ping.
-constexpr int sweeps_per_turn = 128;
-
-template <class Handle>
-void close_and_delete(Handle*& one) {
-  if (auto* old = std::exchange(one, nullptr))
-    uv_close(reinterpret_cast<uv_handle_t*>(old), [](uv_handle_t* closed) {
-      delete reinterpret_cast<Handle*>(closed);
-    });
+// Returns when the work is done.
+void run_on(loop& where, const std::function<void()>& work) {
+  if (where.on_thread())
+    return work();
+  std::promise<void> done;
+  where.post([&] {
+    work();
+    done.set_value();
+  });
+  done.get_future().wait();
 }
 
 } // namespace
@@ -47,64 +47,22 @@ void close_and_delete(Handle*& one) {
 
 link_core::link_core(caf::actor_system& with, loop& lives_on,
                      link_settings made_with)
-    : system(with), on(lives_on), settings(std::move(made_with)),
-      chance(settings.seed),
+    : link_loop(*this, lives_on, made_with.handshake_workers, made_with.seed),
+      system(with), settings(std::move(made_with)),
       accepted_of_one(settings.limits.accepted_of_one_max),
-      handshakes(settings.handshake_workers, poster()),
-      body_workers_(std::max<std::size_t>(1, settings.handshake_workers),
-                    poster()) {}
+      handshakes(settings.handshake_workers, poster()) {}
 
-step_pool::poster link_core::poster() {
-  return [this](std::function<void()> work) {
-    on.post([alive = shared_from_this(), work = std::move(work)] { work(); });
-  };
-}
-
-void link_core::offload(std::function<void()> work,
-                        std::function<void()> done) {
-  body_workers_.add(step_rank::started, {[] { return true; },
-                                         [work = std::move(work)]() mutable {
-                                           std::exchange(work, {})();
-                                         },
-                                         std::move(done)});
-}
-
-memory_charge link_core::make_charge(std::function<void()> evict) {
-  return {client_memory(), memory_use::request,
-          [weak = weak_from_this(), evict = std::move(evict)] {
-            auto self = weak.lock();
-            if (!self)
-              return;
-            const std::scoped_lock lock(self->mutex);
-            if (self->now == phase::started)
-              self->on.post(evict);
-          }};
+bool link_core::post_if_started(loop& where, std::function<void()> work) {
+  const std::scoped_lock lock(mutex);
+  if (now == phase::started)
+    where.post(std::move(work));
+  return now == phase::started;
 }
 
 void link_core::begin() {
-  PRAETOR_ASSERT(on.on_thread());
-  if (auto& agents = turns_of(on).agents; !agents && !listeners.empty())
-    agents = std::make_shared<fair_poll>(on);
+  begin_turns(!listeners.empty());
   for (auto& one : listeners)
     one->start_here(on);
-  end_of_turn_ = new uv_prepare_t;
-  end_of_turn_->data = this;
-  uv_prepare_init(on.raw(), end_of_turn_);
-  uv_prepare_start(end_of_turn_, [](uv_prepare_t* handle) {
-    static_cast<link_core*>(handle->data)->flush();
-  });
-  last_tick_ = link_clock();
-  ticker_ = new uv_timer_t;
-  ticker_->data = this;
-  uv_timer_init(on.raw(), ticker_);
-  auto every = std::max<std::int64_t>(1, settings.limits.ping_interval /
-                                             std::chrono::milliseconds(2));
-  uv_timer_start(
-      ticker_,
-      [](uv_timer_t* handle) {
-        static_cast<link_core*>(handle->data)->on_tick();
-      },
-      static_cast<std::uint64_t>(every), static_cast<std::uint64_t>(every));
   std::vector<std::shared_ptr<channel>> all;
   {
     std::lock_guard guard(mutex);
@@ -125,16 +83,8 @@ void link_core::end() {
   listeners.clear();
   for (auto& [key, one] : old)
     one.to->end();
-  // Closing a connection removes it from the set.
-  for (auto& one : std::vector(connections.begin(), connections.end()))
-    one->close("the agent is shutting down");
-  PRAETOR_ASSERT(connections.empty());
+  end_turns();
   handshakes.stop();
-  body_workers_.stop();
-  unswept_.clear();
-  dirty_.clear();
-  close_and_delete(end_of_turn_);
-  close_and_delete(ticker_);
   if (on.on_thread())
     on.drain();
 }
@@ -144,7 +94,7 @@ void link_core::accept(int socket, std::string peer) {
     ::close(socket);
     log::warn("agent.link: rejected a connection: from={} error=\"the limit of "
               "{} connections is reached\"",
-              peer, accepted);
+              peer, accepted.load());
     return;
   }
   if (!accepted_of_one.add(peer)) {
@@ -172,63 +122,19 @@ bool link_core::is_server_host(const std::string& host) {
   });
 }
 
-void link_core::remove(const std::shared_ptr<connection>& one) {
-  if (connections.erase(one) > 0 && !one->is_dialled()) {
-    PRAETOR_ASSERT(accepted > 0);
-    --accepted;
-    accepted_of_one.remove(one->peer());
-    if (one->is_stranger()) {
-      PRAETOR_ASSERT(strangers > 0);
-      --strangers;
-    }
+void link_core::count_closed(const connection& one) {
+  const auto before = accepted--;
+  PRAETOR_ASSERT(before > 0);
+  accepted_of_one.remove(one.peer());
+  if (one.is_stranger()) {
+    PRAETOR_ASSERT(strangers > 0);
+    --strangers;
   }
 }
 
-void link_core::mark_dirty(std::shared_ptr<connection> one) {
-  dirty_.push_back(std::move(one));
-}
-
-void link_core::flush() {
-  sweep();
-  handshakes.dispatch();
-  // Writing may fail requests, whose senders may send again at once.
-  auto due = std::exchange(dirty_, {});
-  auto deadline = link_clock() + turn_max;
-  std::erase_if(due, [&](const auto& one) {
-    if (!one->has_priority() && link_clock() >= deadline)
-      return false;
-    one->write();
-    return true;
-  });
-  dirty_.insert(dirty_.begin(), due.begin(), due.end());
-  on.drain();
-  body_workers_.dispatch();
-  if (!dirty_.empty() || !unswept_.empty())
-    on.post([] {}); // prevents the loop from sleeping
-}
-
-void link_core::sweep() {
-  for (int i = 0; i < sweeps_per_turn && !unswept_.empty(); ++i) {
-    auto next = unswept_.back().lock();
-    unswept_.pop_back();
-    if (next)
-      next->check_time(link_clock());
-  }
-}
-
-void link_core::on_tick() {
-  auto now_at = link_clock();
-  // After a pause of this process, silence does not mean that a peer is lost.
-  bool overslept =
-      now_at - std::exchange(last_tick_, now_at) > settings.limits.silence_max;
-  if (overslept)
-    for (const auto& one : connections)
-      one->forgive_silence(now_at);
-  if (unswept_.empty())
-    unswept_.assign(connections.begin(), connections.end());
+void link_core::after_tick() {
   if (++ticks_ % ticks_per_anonymous_look == 0)
     drop_unheld();
-  on.drain();
 }
 
 void link_core::drop_unheld() {
@@ -303,7 +209,7 @@ caf::actor link::reach(const std::string& address, caf::atom_value name,
   if (std::find(own.begin(), own.end(), address) != own.end()) {
     auto offered = core.offers.find(static_cast<std::uint64_t>(name));
     if (offered != core.offers.end())
-      return caf::actor_cast<caf::actor>(offered->second);
+      return caf::actor_cast<caf::actor>(offered->second.front());
   }
   auto key = std::pair(address, by);
   auto found = core.peers.find(key);
@@ -333,8 +239,22 @@ caf::actor link::reach(const std::string& address, caf::atom_value name,
 void link::offer(caf::atom_value name, caf::actor who) {
   std::lock_guard guard(core_->mutex);
   PRAETOR_ASSERT(core_->now == link_core::phase::made);
-  core_->offers[static_cast<std::uint64_t>(name)] =
-      caf::actor_cast<caf::strong_actor_ptr>(std::move(who));
+  core_->offers[static_cast<std::uint64_t>(name)] = {
+      caf::actor_cast<caf::strong_actor_ptr>(std::move(who))};
+}
+
+void link::offer_each(caf::atom_value name, std::vector<placed_actor> all) {
+  auto& core = *core_;
+  const std::scoped_lock lock(core.mutex);
+  PRAETOR_ASSERT(core.now == link_core::phase::made);
+  PRAETOR_ASSERT(core.client_loops.empty());
+  for (auto& [where, who] : all) {
+    core.client_loops.push_back(std::make_unique<link_loop>(
+        core, *where, core.settings.handshake_workers / all.size(),
+        core.chance.next()));
+    core.offers[static_cast<std::uint64_t>(name)].push_back(
+        caf::actor_cast<caf::strong_actor_ptr>(std::move(who)));
+  }
 }
 
 void link::limit_connections(int per_client) {
@@ -376,16 +296,12 @@ void link::stop() {
     started = core_->now == link_core::phase::started;
     core_->now = link_core::phase::ended;
   }
-  if (!started || core_->on.on_thread()) {
-    core_->end();
-    return;
-  }
-  std::promise<void> done;
-  core_->on.post([core = core_, &done] {
-    core->end();
-    done.set_value();
-  });
-  done.get_future().wait();
+  if (!started)
+    return core_->end();
+  // These go first, because their connections use the offers.
+  for (auto& part : core_->client_loops)
+    run_on(part->on, [&] { part->end_turns(); });
+  run_on(core_->on, [&] { core_->end(); });
 }
 
 const std::vector<int>& link::ports() const {

@@ -5,9 +5,9 @@
 // limits the bytes that wait to be written, and fails the requests under way as
 // soon as a peer is lost.
 //
-// All sockets live on one loop. A message is serialized on the thread that
-// sends it, and written at the end of the loop's turn together with all other
-// messages of that turn.
+// Sockets live on the link's loop, except those that `offer_each` spreads over
+// others. A message is serialized on the thread that sends it, and written at
+// the end of the loop's turn together with all other messages of that turn.
 
 #include "actors/net/sockets.hpp"
 #include "actors/runtime/loop.hpp"
@@ -128,6 +128,7 @@ public:
   caf::actor reach(const std::string& address, caf::atom_value name,
                    priority by) override;
   void offer(caf::atom_value name, caf::actor who) override;
+  void offer_each(caf::atom_value name, std::vector<placed_actor> all) override;
   void limit_connections(int per_client) override;
   void set_gateways(const gateway_routes& routes) override;
   span round_trip(const std::string& address) override;

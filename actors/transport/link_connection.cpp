@@ -7,6 +7,7 @@
 #include "actors/net/sockets.hpp"
 #include "actors/runtime/turn.hpp"
 #include "actors/transport/reply_assembly.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -30,14 +31,15 @@ span link_clock() {
 }
 
 connection::connection(link_core& core, priority by, std::string peer)
-    : core_(core.shared_from_this()), by_(by), peer_(std::move(peer)),
+    : core_(core.shared_from_this()), loop_(&core), by_(by),
+      peer_(std::move(peer)),
       gauge_(std::make_shared<std::atomic<std::size_t>>(0)),
       heard_(link_clock()), sent_(heard_), born_(heard_) {}
 
 // -- the socket ---------------------------------------------------------------
 
 bool connection::open(int family) {
-  if (uv_tcp_init_ex(core_->on.raw(), &tcp_, static_cast<unsigned>(family)))
+  if (uv_tcp_init_ex(loop_->on.raw(), &tcp_, static_cast<unsigned>(family)))
     return false;
   opened_ = true;
   // Keeps us alive until libuv has closed the handle.
@@ -56,11 +58,17 @@ void connection::set_options() {
   set_tcp_timeout(distant_round_trip_max); // until the distance is known
 }
 
+bool connection::open_accepted(int socket) {
+  if (open(AF_UNSPEC) && uv_tcp_open(&tcp_, socket) == 0)
+    return true;
+  ::close(socket);
+  close("failed to set up the socket");
+  return false;
+}
+
 void connection::accept(int socket) {
-  if (!open(AF_UNSPEC) || uv_tcp_open(&tcp_, socket) != 0) {
-    ::close(socket);
-    return close("failed to set up the socket");
-  }
+  if (!open_accepted(socket))
+    return;
   set_options();
   is_from_server_ = core_->is_server_host(peer_);
   set_reading(true);
@@ -112,7 +120,7 @@ void connection::on_connected(int status) {
     if (auto ok = secure_ ? on_wire({}) : praetor::status(); !ok)
       reject(ok.failure());
   }
-  core_->on.drain();
+  loop_->on.drain();
 }
 
 // libuv reads all ready sockets in one turn, which only the few servers may
@@ -121,7 +129,7 @@ void connection::set_reading(bool on) {
   if (std::exchange(is_reading_, on) == on)
     return;
   if (!has_priority()) {
-    auto& agents = turns_of(core_->on).agents;
+    auto& agents = turns_of(loop_->on).agents;
     constexpr std::uint32_t input = EPOLLIN;
     agents->change(descriptor(), this, on ? 0 : input, on ? input : 0);
     return;
@@ -136,7 +144,7 @@ void connection::set_reading(bool on) {
                   auto self =
                       *static_cast<std::shared_ptr<connection>*>(from->data);
                   self->on_read(size, buffer);
-                  self->core_->on.drain();
+                  self->loop_->on.drain();
                 });
 }
 
@@ -144,7 +152,7 @@ void connection::on_ready(std::uint32_t /*events*/) {
   // What is read before the hello may have to wait for a handshake worker.
   auto buffer = uv_buf_init(read_buffer(), greeted_ ? read_buffer_bytes_max
                                                     : tls_record_bytes);
-  input_delay_ = turns_of(core_->on).agents->is_saturated()
+  input_delay_ = turns_of(loop_->on).agents->is_saturated()
                      ? input_age(descriptor())
                      : span{};
   auto size = ::recv(descriptor(), buffer.base, buffer.len, MSG_DONTWAIT);
@@ -190,8 +198,10 @@ void connection::close(const std::string& why, error_cause cause) {
     });
   for (auto& [id, one] : std::exchange(pending_, {}))
     one.fail(caf::sec::request_receiver_down,
-             "the connection to " + peer_ + " was lost: " + why, &core_->on);
-  core_->remove(self);
+             "the connection to " + peer_ + " was lost: " + why, &loop_->on);
+  loop_->connections.erase(self);
+  if (!dialled_)
+    core_->count_closed(*this);
   if (auto who = who_.lock())
     who->on_lost(why, cause);
   else if (!dialled_)
@@ -265,6 +275,7 @@ result<std::size_t> connection::on_hello(std::string_view bytes) {
     return fail(errc::bad_input,
                 "protocol error: the peer responded for a different channel");
   greeted_ = true;
+  place_ = fnv1a(peer.node);
   meter_.assume(tcp_round_trip(descriptor()));
   set_tcp_timeout(round_trip());
   if (dialled_)
@@ -278,6 +289,10 @@ result<std::size_t> connection::on_hello(std::string_view bytes) {
 
 bool connection::on_frame(std::string_view frame) {
   auto header = decode_header(frame);
+  if (!held_.empty() || (header && must_move_for(*header))) {
+    hold(frame);
+    return true;
+  }
   auto ok = header ? on_whole_frame(*header, frame.substr(frame_header_bytes))
                    : status(header.failure());
   if (!ok)
@@ -346,8 +361,7 @@ void connection::on_request(const frame_header& header,
         "the RPC endpoint \"" + caf::to_string(name) +
             "\" requires a server certificate, which the peer did not present");
   // A server may connect from another address than the one that it advertises.
-  if (!is_from_server_ &&
-      std::ranges::count(core_->settings.for_servers, name) > 0)
+  if (!is_from_server_ && core_->is_reserved_for_servers(name))
     prioritize();
   auto what = read_element(core_->system, header.kind, payload);
   if (!what)
@@ -367,7 +381,8 @@ void connection::on_request(const frame_header& header,
   }
   one.mid = caf::message_id{header.id | caf::message_id::default_async_value};
   one.sender = is_request ? answers_ : nullptr;
-  found->second->enqueue(*std::move(what), &core_->on);
+  const auto& actors = found->second;
+  actors[place_ % actors.size()]->enqueue(*std::move(what), &loop_->on);
 }
 
 void connection::on_answer(const frame_header& header,
@@ -384,10 +399,10 @@ void connection::on_answer(const frame_header& header,
         head.failure.code == errc::ok)
       return parts.mapped()->finish(std::move(one), head);
   if (what)
-    return one.answer(*std::move(what), &core_->on);
+    return one.answer(*std::move(what), &loop_->on);
   ++core_->counts.unreadable;
   // The request may have been executed; only its answer is lost.
-  one.fail(caf::sec::request_receiver_down, what.failure().text, &core_->on);
+  one.fail(caf::sec::request_receiver_down, what.failure().text, &loop_->on);
 }
 
 status connection::on_part(const frame_header& header,

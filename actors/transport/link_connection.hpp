@@ -1,12 +1,13 @@
 #pragma once
 
 // One connected socket of `link`: the hello, frames in both directions, and the
-// requests that wait for an answer. Lives on the loop's thread; frames from
+// requests that wait for an answer. Lives on its loop's thread; frames from
 // other threads arrive by an `outbox`. Part of link.cpp; use carrier.hpp.
 
 #include "actors/runtime/fair_poll.hpp"
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
+#include "actors/transport/link_loop.hpp"
 #include "actors/transport/link_tls.hpp"
 #include "actors/transport/peer_failures.hpp"
 #include "actors/transport/reply_queue.hpp"
@@ -105,23 +106,23 @@ private:
 /// write them; any thread.
 using byte_gauge = std::shared_ptr<std::atomic<std::size_t>>;
 
-/// Common state of all sockets of one link. `offers` does not change after the
-/// start. All other fields belong to the loop's thread, unless their comment
-/// says otherwise.
-class link_core final : public std::enable_shared_from_this<link_core> {
+/// Common state of all sockets of one link, and its own loop, which accepts and
+/// dials them. `offers` and `client_loops` do not change after the start. All
+/// other fields belong to that loop's thread, unless their comment says
+/// otherwise.
+class link_core final : public link_loop,
+                        public std::enable_shared_from_this<link_core> {
 public:
   link_core(caf::actor_system& with, loop& lives_on, link_settings made_with);
 
   void begin();
   void end();
   void accept(int socket, std::string peer);
-  void remove(const std::shared_ptr<connection>& one);
-  /// Has the connection's output written at the end of the turn.
-  void mark_dirty(std::shared_ptr<connection> one);
-  /// Runs and destroys `work` on a worker, and then runs `done` on the loop.
-  void offload(std::function<void()> work, std::function<void()> done);
-  /// A charge whose eviction is handled on the loop.
-  memory_charge make_charge(std::function<void()> evict);
+  /// Counts the end of an accepted connection, on the thread of its loop.
+  void count_closed(const connection& one);
+  /// Returns false once the link has ended, when the loop may be gone. Any
+  /// thread.
+  bool post_if_started(loop& where, std::function<void()> work);
   link_hello hello(priority by) const {
     return {settings.cluster, settings.node, settings.incarnation, by};
   }
@@ -132,9 +133,11 @@ public:
                       bool is_verified) const {
     if (std::ranges::count(settings.for_proven_servers, name) > 0)
       return true;
-    auto& those = settings.for_servers;
-    return std::find(those.begin(), those.end(), name) != those.end() &&
+    return is_reserved_for_servers(name) &&
            (is_client || (is_verified && settings.tls->tells_servers()));
+  }
+  bool is_reserved_for_servers(caf::atom_value name) const {
+    return std::ranges::count(settings.for_servers, name) > 0;
   }
   /// Whether this node dials that IP address. Only servers are dialled.
   bool is_server_host(const std::string& host);
@@ -148,22 +151,20 @@ public:
   }
 
   caf::actor_system& system;
-  loop& on;
   const link_settings settings;
-  std::unordered_map<std::uint64_t, caf::strong_actor_ptr> offers;
+  /// A name has one actor, or one for each of the `client_loops`.
+  std::unordered_map<std::uint64_t, std::vector<caf::strong_actor_ptr>> offers;
+  std::vector<std::unique_ptr<link_loop>> client_loops;
   std::vector<std::unique_ptr<listener>> listeners;
   std::vector<int> ports; // of the listeners, even after they are closed
-  prng chance;
-  connection_counts accepted_of_one;
-  std::set<std::shared_ptr<connection>> connections;
-  std::size_t accepted = 0;
+  connection_counts accepted_of_one;       // any thread
+  std::atomic<std::size_t> accepted = 0;   // likewise
   std::size_t strangers = 0;               // of those
   std::map<std::string, std::string> told; // failures that were logged, by
                                            // address
   peer_failures failures;
-  link_counts counts;
+  link_counts counts; // any thread
   step_pool handshakes;
-  std::map<const std::string*, std::shared_ptr<parted_body>> parted_bodies;
   gateway_routes gateways;
   /// By datacenter: the gateway of the latest successful connection.
   std::map<std::string, std::string> working_gateways;
@@ -182,18 +183,10 @@ public:
   }
 
 private:
-  void on_tick();
-  void sweep();
+  void before_writes() override { handshakes.dispatch(); }
+  void after_tick() override;
   void drop_unheld();
-  void flush();
-  step_pool::poster poster();
 
-  step_pool body_workers_;
-  uv_prepare_t* end_of_turn_ = nullptr;
-  uv_timer_t* ticker_ = nullptr;
-  std::vector<std::shared_ptr<connection>> dirty_;
-  std::vector<std::weak_ptr<connection>> unswept_; // since the last tick
-  span last_tick_{};
   int ticks_ = 0;
 };
 
@@ -216,6 +209,8 @@ public:
 
   /// Takes over an accepted socket.
   void accept(int socket);
+  /// The loop on which it lives. It does not change after the first request.
+  link_loop& home() const { return *loop_; }
   /// Connects, and tells `who` the outcome. With `prefers_tls`, it uses TLS
   /// even without verify_outgoing.
   void dial(const sockaddr* where, std::weak_ptr<dialler> who,
@@ -265,6 +260,7 @@ private:
   struct write_request;
 
   bool open(int family);
+  bool open_accepted(int socket);
   void set_options();
   void set_tcp_timeout(span round_trip);
   span silence_max() const;
@@ -280,6 +276,11 @@ private:
   void set_reading(bool on);
   void on_ready(std::uint32_t events) override;
   void prioritize();
+  bool must_move_for(const frame_header& header);
+  void hold(std::string_view frame);
+  void leave_loop();
+  void enter_loop();
+  void handle_held();
   void reject(const error& why);
   void on_connected(int status);
   void on_read(ssize_t size, const uv_buf_t* buffer);
@@ -314,6 +315,11 @@ private:
   uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&tcp_); }
 
   std::shared_ptr<link_core> core_;
+  link_loop* loop_;
+  std::size_t place_ = 0; // a hash of the peer's node ID
+  bool may_move_ = true;
+  std::vector<std::string> held_; // frames that wait for the end of the move
+  int moving_socket_ = -1;
   uv_tcp_t tcp_{};
   uv_connect_t connecting_{};
   bool opened_ = false;

@@ -18,7 +18,7 @@ void connection::respond(std::uint64_t id, const caf::type_erased_tuple& what) {
 
 void connection::queue_reply(std::uint64_t id, remote_reply reply) {
   if (!replies_) {
-    replies_ = std::make_shared<reply_queue>(*core_, *this);
+    replies_ = std::make_shared<reply_queue>(*loop_, *this);
     // Nothing overtakes what the kernel holds, which could be megabytes.
     const int unsent_max = part_bytes_max;
     setsockopt(descriptor(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_max,
@@ -35,7 +35,7 @@ void connection::pause_replies() {
 
 void connection::control_flow() {
   charge_backlog();
-  set_reading(unsent_ < core_->queue_max(by_));
+  set_reading(held_.empty() && unsent_ < core_->queue_max(by_));
   if (!replies_ || bytes_before_replies_ > 0)
     return;
   const auto before = unsent_;
@@ -52,7 +52,7 @@ void connection::charge_backlog() {
     return;
   }
   if (!backlog_)
-    backlog_ = core_->make_charge([weak = weak_from_this()] {
+    backlog_ = loop_->make_charge([weak = weak_from_this()] {
       if (auto self = weak.lock(); self && self->backlog_)
         self->reject(fail(errc::unavailable,
                           "the responses that the peer has not read exceed "

@@ -92,7 +92,7 @@ bool connection::has_outlived_ca(span now) {
   constexpr span delay_max = std::chrono::minutes(1);
   if (!replace_at_ && secure_ &&
       core_->settings.tls->has_retired_ca(credentials_)) {
-    auto place = static_cast<int>(core_->chance.below(core_->accepted + 1));
+    auto place = static_cast<int>(loop_->chance.below(core_->accepted + 1));
     replace_at_ =
         now +
         (dialled_ ? delay_max : std::min(place * per_connection, delay_max));

@@ -44,7 +44,7 @@ bool connection::appended(std::size_t bytes, std::uint64_t id, asked by) {
     by.fail(caf::sec::runtime_error,
             std::to_string(pending_.size()) + " requests to " + peer_ +
                 " are already pending, which is the limit",
-            &core_->on);
+            &loop_->on);
     return false;
   }
   if (id != 0)
@@ -57,7 +57,7 @@ bool connection::appended(std::size_t bytes, std::uint64_t id, asked by) {
 
 void connection::write_soon() {
   if (!std::exchange(dirty_, true))
-    core_->mark_dirty(shared_from_this());
+    loop_->mark_dirty(shared_from_this());
 }
 
 bool connection::send(outgoing one) {
@@ -228,7 +228,7 @@ void connection::queue(std::unique_ptr<write_request> request,
                              self.written(ours->bytes);
                              self.write();
                            }
-                           self.core_->on.drain();
+                           self.loop_->on.drain();
                          });
   if (failed) {
     delete raw;

@@ -57,7 +57,7 @@ void reply_queue::add(std::uint64_t id, remote_reply reply) {
   const position place{reply.client, sent_bytes_ + body->size(), ++added_};
   auto& queued = replies_[place];
   if (body->size() > small_body_bytes_max) {
-    auto& parts = core_.parted_bodies[body.get()];
+    auto& parts = loop_.parted_bodies[body.get()];
     if (!parts)
       parts = std::make_shared<parted_body>(body, reply.client);
     ++parts->replies;
@@ -67,7 +67,7 @@ void reply_queue::add(std::uint64_t id, remote_reply reply) {
   queued.id = id;
   queued.head = std::move(reply);
   queued.body = std::move(body);
-  queued.charge = core_.make_charge([weak = weak_from_this(), place] {
+  queued.charge = loop_.make_charge([weak = weak_from_this(), place] {
     if (auto self = weak.lock())
       self->evict(place);
   });
@@ -105,7 +105,7 @@ void reply_queue::compress_part_of(iterator reply) {
   auto work = [parts = reply->second.parts, index = reply->second.next_part] {
     parts->compress(index);
   };
-  core_.offload(work, [weak = weak_from_this(), place = reply->first] {
+  loop_.offload(work, [weak = weak_from_this(), place = reply->first] {
     auto self = weak.lock();
     if (!self)
       return;
@@ -158,10 +158,10 @@ void reply_queue::remove(iterator reply) {
     return;
   if (parts) {
     parts->charge = {};
-    core_.parted_bodies.erase(body.get());
+    loop_.parted_bodies.erase(body.get());
   }
   if (body->size() >= slow_free_bytes)
-    core_.offload([body = std::move(body), parts = std::move(parts)] {}, [] {});
+    loop_.offload([body = std::move(body), parts = std::move(parts)] {}, [] {});
 }
 
 void reply_queue::clear() {

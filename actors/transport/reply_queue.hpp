@@ -2,7 +2,8 @@
 
 // The replies of one `link` connection that wait with their bodies by
 // reference. The connection takes about one part at a time, so other replies
-// overtake them, and a slow peer causes no copies. On the link's loop only.
+// overtake them, and a slow peer causes no copies. On the connection's loop
+// only.
 
 #include "actors/base/client_memory.hpp"
 #include "actors/messages/remote.hpp"
@@ -13,13 +14,13 @@
 namespace praetor::actors::io {
 
 class connection;
-class link_core;
+class link_loop;
 struct parted_body;
 
 class reply_queue : public std::enable_shared_from_this<reply_queue> {
 public:
-  reply_queue(link_core& core, connection& socket)
-      : core_(core), socket_(socket) {}
+  reply_queue(link_loop& where, connection& socket)
+      : loop_(where), socket_(socket) {}
 
   void add(std::uint64_t id, remote_reply reply);
   /// Appends the next frames to the connection's output, now or when a worker
@@ -55,7 +56,7 @@ private:
   void remove(iterator reply);
   static void charge(entry& reply);
 
-  link_core& core_;
+  link_loop& loop_;
   connection& socket_;
   std::map<position, entry> replies_;
   client_id last_client_{};

@@ -53,7 +53,7 @@ std::optional<open_request>
 begin_call(rpc_server_ptr self, model::author requester,
            std::function<void(remote_reply)> deliver, bool is_urgent) {
   auto& state = self->state;
-  const auto running = state.calls.size() - state.waiting_calls;
+  const std::size_t running = *state.running;
   if (running >= remote_requests_max && // avoids the ledger's lock
       running >=
           queued_requests_limit(remote_requests_max) * (is_urgent ? 2 : 1)) {
@@ -64,6 +64,8 @@ begin_call(rpc_server_ptr self, model::author requester,
   state.with->count_request(request_counter::rpc);
   auto number = state.next_number++;
   auto& opened = state.calls[number];
+  ++*state.running;
+  opened.counted_in.reset(state.running.get());
   opened.by = std::move(requester);
   opened.deliver = std::move(deliver);
   return open_request{state.answers.get(), number};
@@ -119,8 +121,7 @@ void charge_waiting_call(rpc_server_ptr self, std::uint64_t number) {
   constexpr std::size_t call_bytes = 2048; // with its entries in the indexes
   auto& waiting = self->state.calls.at(number);
   const auto client = waiting.usage.client();
-  if (!std::exchange(waiting.is_waiting, true))
-    ++self->state.waiting_calls;
+  waiting.counted_in.reset();
   waiting.charge = {client_memory(), memory_use::request,
                     [send = sender_to(self), number] {
                       send(at::watch::value, watch_answer{number, nullptr});

@@ -54,7 +54,6 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   PRAETOR_ASSERT(found != state.calls.end());
   auto one = std::move(found->second);
   state.calls.erase(found);
-  state.waiting_calls -= one.is_waiting ? 1 : 0;
   state.numbers.erase(one.ticket);
   end_notes(*state.with, std::move(one.notes), head.status);
   state.views->finish(number, head, body);

@@ -16,6 +16,12 @@ namespace praetor::actors {
 /// Nodes for which the routes' view of them is kept.
 inline constexpr std::size_t contexts_kept_max = 1024;
 
+/// The calls of all loops that are open and do not wait for a change.
+using running_calls = std::atomic<std::size_t>;
+struct end_running {
+  void operator()(running_calls* count) const { --*count; }
+};
+
 struct rpc_server_parts {
   rpc_server_parts() = default;
   const serving_parts* with = nullptr;
@@ -23,12 +29,14 @@ struct rpc_server_parts {
   dns_responder_actor dns;        // without recursors, on the same loop
   change_notifier_actor notifier; // null: polls are not understood
   std::uint64_t seed = 1;
+  std::shared_ptr<running_calls> running = std::make_shared<running_calls>();
   /// This server's limit for the body of a request; empty: none.
   std::function<std::uint64_t(const http::request&)> body_bytes_max;
 };
 
 /// Carries out requests of agents without a state of their own, and of
-/// servers of other datacenters, as if their clients had asked here.
+/// servers of other datacenters, as if their clients had asked here. Each
+/// client loop has one, and all requests of a node reach the same one.
 struct rpc_server_state : rpc_server_parts {
   rpc_server_state() = default;
   static inline const char* name = "rpc_server";
@@ -64,16 +72,15 @@ struct rpc_server_state : rpc_server_parts {
     request_usage usage;
     outcome_watch watch;
     std::size_t request_bytes = 0;
-    bool is_waiting = false;
-    memory_charge charge;                      // while it waits
-    std::shared_ptr<client_presence> presence; // created on demand
+    std::unique_ptr<running_calls, end_running> counted_in; // until it waits
+    memory_charge charge;                                   // while it waits
+    std::shared_ptr<client_presence> presence;              // created on demand
   };
 
   server_tag tag{};
   std::unique_ptr<responder> answers;             // the server's own
   std::map<std::uint64_t, call> calls;            // by our own number
   std::map<std::uint64_t, std::uint64_t> numbers; // by ticket
-  std::size_t waiting_calls = 0;
   std::uint64_t next_number = 1;
   reply_rests rests{1};
   std::optional<timer_id> rests_timer;
