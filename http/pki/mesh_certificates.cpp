@@ -94,6 +94,14 @@ std::string key_id(EVP_PKEY* key) {
                 EVP_sha256());
 }
 
+// The same from a certificate, which holds the encoding already.
+std::string key_id(X509* certificate) {
+  return digest(der([&](auto** to) {
+                  return i2d_X509_PUBKEY(X509_get_X509_PUBKEY(certificate), to);
+                }),
+                EVP_sha256());
+}
+
 std::string fingerprint(X509* certificate) {
   return digest(der([&](auto** to) { return i2d_X509(certificate, to); }),
                 EVP_sha1());
@@ -436,7 +444,7 @@ result<issued_leaf> issue_leaf(const leaf_request& wanted) {
     return key.failure();
   auto made = *key ? certificate_maker(*std::move(key)) : certificate_maker();
   made.name(mesh_name(std::move(name), "svc.default", authority.cluster_id));
-  return sign_for_mesh(made, key_id(made.key()), leaf_names(wanted), authority,
+  return sign_for_mesh(made, key_id(made.one()), leaf_names(wanted), authority,
                        wanted.ttl, wanted.now);
 }
 
