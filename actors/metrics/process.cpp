@@ -80,14 +80,15 @@ std::int64_t boot_time() {
 std::vector<process_metric> read_process_metrics() {
   auto memory = read_own_memory();
   auto ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
+  static const auto start_time =
+      static_cast<double>(boot_time()) + start_ticks() / ticks;
   return {
       {"process_cpu_seconds_total", "counter", processor_seconds()},
       {"process_max_fds", "gauge", static_cast<double>(descriptors_max())},
       {"process_open_fds", "gauge", static_cast<double>(open_descriptors())},
       {"process_resident_memory_bytes", "gauge",
        static_cast<double>(memory.resident_bytes)},
-      {"process_start_time_seconds", "gauge",
-       static_cast<double>(boot_time()) + start_ticks() / ticks},
+      {"process_start_time_seconds", "gauge", start_time},
       {"process_virtual_memory_bytes", "gauge",
        static_cast<double>(memory.virtual_bytes)},
   };

@@ -88,7 +88,7 @@ void tls_stream::write(std::string_view text) {
 
 std::string tls_stream::read() {
   std::string out;
-  std::array<char, 4096> part;
+  std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> part;
   while (is_open_ && failure_.empty()) {
     ERR_clear_error();
     auto count = SSL_read(ssl_.get(), part.data(), part.size());

@@ -3,7 +3,6 @@
 #include "actors/base/lab_machine.hpp"
 #include "actors/base/spare_blocks.hpp"
 #include "actors/runtime/loop_failure.hpp"
-#include "actors/runtime/loop_name.hpp"
 #include "actors/runtime/turn.hpp"
 #include "actors/runtime/wake_batch.hpp"
 #include "actors/runtime/write_batch.hpp"
@@ -105,7 +104,9 @@ void loop::start(bool polls) {
 
 void loop::run() {
   thread_id_ = std::this_thread::get_id();
-  pthread_setname_np(pthread_self(), loop_thread_name);
+  pthread_setname_np(pthread_self(), "praetor-loop");
+  if (clockid_t own{}; pthread_getcpuclockid(pthread_self(), &own) == 0)
+    cpu_clock_ = own;
   own_spare_blocks.begin_keeping();
   client_turns::current = &turns_of(*this).fair_work;
   on_wake(); // runs actors that were spawned here before the start
@@ -390,6 +391,13 @@ std::map<std::string, actor_load> loop::loads() const {
 std::map<std::string, actor_load> loop::recent_loads() const {
   std::lock_guard guard(mutex_);
   return recent_loads_;
+}
+
+span loop::cpu_time() const {
+  timespec time{};
+  if (const auto own = cpu_clock_.load(); own != CLOCK_REALTIME)
+    ::clock_gettime(own, &time);
+  return std::chrono::seconds(time.tv_sec) + span(time.tv_nsec);
 }
 
 const std::string& loop::http_date() {

@@ -109,6 +109,9 @@ public:
   /// Of the last seconds. Any thread.
   span longest_turn() const { return turns_.longest(steady_now()); }
 
+  /// Of the thread that `start` has begun, and otherwise 0. Any thread.
+  span cpu_time() const;
+
   /// The text of the HTTP Date header, fresh within the second.
   const std::string& http_date();
 
@@ -156,6 +159,7 @@ private:
   std::atomic<bool> stopping_{false};
   std::thread thread_;
   std::atomic<std::thread::id> thread_id_;
+  std::atomic<clockid_t> cpu_clock_{CLOCK_REALTIME}; // until the thread runs
   std::vector<std::pair<std::string, caf::weak_actor_ptr>> watched_;
   std::string date_;
   std::time_t date_second_ = -1;

@@ -25,7 +25,8 @@ void load_symbol(void* library, const char* name, Function& to) {
 
 // Null while the process has no file descriptor left.
 void* open_libcurl() {
-  if (auto* library = dlopen(library_name, RTLD_NOW | RTLD_LOCAL))
+  // Binding all symbols of its two dozen libraries would take 3 ms.
+  if (auto* library = dlopen(library_name, RTLD_LAZY | RTLD_LOCAL))
     return library;
   const char* cause = dlerror();
   // The loader has no error codes. The text of ENFILE begins with this one.

@@ -87,9 +87,9 @@ std::string encode_base64(std::string_view bytes) {
 
 result<std::string> decode_base64(std::string_view text) {
   using namespace base64;
-  std::string out;
-  out.reserve(text.size() / 4 * 3);
+  std::string out(text.size() / 4 * 3, '\0');
   std::size_t at = 0;
+  std::size_t size = 0;
   auto skip_breaks = [&] {
     while (at < text.size() && (text[at] == '\n' || text[at] == '\r'))
       ++at;
@@ -99,8 +99,10 @@ result<std::string> decode_base64(std::string_view text) {
     std::size_t count = 0; // digits of this group of four
     for (; count < 4; ++count) {
       skip_breaks();
-      if (at == text.size() && count == 0)
+      if (at == text.size() && count == 0) {
+        out.resize(size);
         return out;
+      }
       if (at == text.size())
         return bad_base64(at - count);
       auto value = digit_values[static_cast<unsigned char>(text[at++])];
@@ -113,9 +115,9 @@ result<std::string> decode_base64(std::string_view text) {
       break;
     }
     if (count == 4) {
-      out.push_back(static_cast<char>(bits >> 16));
-      out.push_back(static_cast<char>(bits >> 8));
-      out.push_back(static_cast<char>(bits));
+      out[size++] = static_cast<char>(bits >> 16);
+      out[size++] = static_cast<char>(bits >> 8);
+      out[size++] = static_cast<char>(bits);
       continue;
     }
     // Padding: one byte behind "==", two behind "="; then nothing more.
@@ -129,6 +131,7 @@ result<std::string> decode_base64(std::string_view text) {
     }
     if (at < text.size())
       return bad_base64(at);
+    out.resize(size);
     out.push_back(static_cast<char>(bits >> (count == 2 ? 4 : 10)));
     if (count == 3)
       out.push_back(static_cast<char>(bits >> 2));

@@ -19,10 +19,15 @@ const json::value& member_of(const json::value& object, std::string_view name) {
   return found != nullptr ? *found : absent;
 }
 
-std::vector<json::value> items_of(const json::value& value) {
+std::span<const json::value> view_of_items(const json::value& value) {
   if (!value.is_array())
     return {};
-  return {value.get_array().begin(), value.get_array().end()};
+  return {value.get_array().data(), value.get_array().size()};
+}
+
+std::vector<json::value> items_of(const json::value& value) {
+  const auto items = view_of_items(value);
+  return {items.begin(), items.end()};
 }
 
 std::vector<std::string> strings_of(const json::value& value) {

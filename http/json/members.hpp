@@ -5,6 +5,7 @@
 
 #include <boost/json/value.hpp>
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,9 @@ const boost::json::value& member_of(const boost::json::value& object,
                                     std::string_view name);
 /// The elements of an array, none of anything else.
 std::vector<boost::json::value> items_of(const boost::json::value& value);
+/// The same without a copy, for long lists. `value` must outlive the result.
+std::span<const boost::json::value>
+view_of_items(const boost::json::value& value);
 /// The elements of an array that are strings.
 std::vector<std::string> strings_of(const boost::json::value& value);
 /// The members of an object, none of anything else.

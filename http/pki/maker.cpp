@@ -49,8 +49,21 @@ std::string to_pem(EVP_PKEY* key) {
   });
 }
 
+// X509_set_pubkey would encode the new key and decode it again, which takes
+// OpenSSL 3 longer than all the rest of a certificate.
 certificate_maker::certificate_maker()
-    : certificate_maker(private_key_ptr(EVP_EC_gen("P-256"))) {}
+    : made_(X509_new()), key_(EVP_EC_gen("P-256")) {
+  unsigned char* point = nullptr;
+  const auto size = key_ ? EVP_PKEY_get1_encoded_public_key(key(), &point) : 0;
+  good_ =
+      made_ && size > 0 && X509_set_version(one(), X509_VERSION_3) == 1 &&
+      X509_PUBKEY_set0_param(X509_get_X509_PUBKEY(one()),
+                             OBJ_nid2obj(NID_X9_62_id_ecPublicKey),
+                             V_ASN1_OBJECT, OBJ_nid2obj(NID_X9_62_prime256v1),
+                             point, static_cast<int>(size)) == 1;
+  if (!good_)
+    OPENSSL_free(point);
+}
 
 certificate_maker::certificate_maker(private_key_ptr key)
     : made_(X509_new()), key_(std::move(key)) {

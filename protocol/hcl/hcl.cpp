@@ -6,15 +6,13 @@ namespace praetor {
 namespace {
 
 error complain(const hcl_token& at, const std::string& text) {
-  return fail(errc::bad_input, "At " + at.place + ": " + text);
+  return fail(errc::bad_input, "At " + at.place() + ": " + text);
 }
 
 // Consul counts each look beyond the end as a column.
-hcl_token moved(hcl_token end, int columns) {
+hcl_token moved(hcl_token end, std::size_t columns) {
   PRAETOR_ASSERT(end.kind == hcl_token::end);
-  auto colon = end.place.find(':') + 1;
-  auto column = std::stoi(end.place.substr(colon)) + columns;
-  end.place = end.place.substr(0, colon) + std::to_string(column);
+  end.column += columns;
   return end;
 }
 
@@ -66,8 +64,8 @@ private:
                (is_word ? key.value : "\"" + key.value + "\"");
     }
     // Consul's place of the end is behind a word, but not behind its line.
-    bool is_behind = keys.back().kind == hcl_token::identifier &&
-                     !token_.place.ends_with(":1");
+    bool is_behind =
+        keys.back().kind == hcl_token::identifier && token_.column != 1;
     return complain(moved(token_, is_behind ? 1 : 0),
                     "key '" + names +
                         "' expected start of object ('{') or assignment "
@@ -150,7 +148,7 @@ private:
     case hcl_token::left_bracket:
       return list(out, depth);
     default:
-      return complain(token_, "Unknown token: " + token_.place + " " +
+      return complain(token_, "Unknown token: " + token_.place() + " " +
                                   name_of(token_.kind) + " " + token_.value);
     }
   }

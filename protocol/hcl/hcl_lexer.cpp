@@ -80,12 +80,9 @@ void hcl_lexer::advance(std::size_t count) {
   PRAETOR_ASSERT(at_ <= text_.size());
 }
 
-std::string hcl_lexer::place() const {
-  return std::to_string(line_) + ":" + std::to_string(column_);
-}
-
 error hcl_lexer::complain(const std::string& text) const {
-  return fail(errc::bad_input, "At " + place() + ": " + text);
+  const hcl_token here{.line = line_, .column = column_};
+  return fail(errc::bad_input, "At " + here.place() + ": " + text);
 }
 
 status hcl_lexer::skip_block_comment() {
@@ -143,7 +140,7 @@ result<hcl_token> hcl_lexer::scan() {
   if (auto done = skip_blanks(); !done)
     return done.failure();
   hcl_token token;
-  token.place = place();
+  token.column = column_;
   token.line = line_;
   token.begins = at_;
   if (at_end())

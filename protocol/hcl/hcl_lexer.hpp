@@ -29,10 +29,15 @@ struct hcl_token {
   };
   kind_type kind = end;
   std::string value;      // as written, except for strings
-  std::string place;      // "2:1": line and column of the first byte
   std::size_t line = 1;   // of the first byte
+  std::size_t column = 1; // likewise
   std::size_t begins = 0; // in the text; as written up to `ends`
   std::size_t ends = 0;
+
+  /// As in "2:1".
+  std::string place() const {
+    return std::to_string(line) + ":" + std::to_string(column);
+  }
 };
 
 struct hcl_comment {
@@ -67,7 +72,6 @@ private:
   }
   bool at_end() const { return at_ >= text_.size(); }
   void advance(std::size_t count = 1);
-  std::string place() const;
   error complain(const std::string& text) const;
   status skip_blanks();
   status skip_block_comment();

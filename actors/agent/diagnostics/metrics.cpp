@@ -6,7 +6,6 @@
 #include "actors/base/host_limits.hpp"
 #include "actors/base/version.hpp"
 #include "actors/metrics/process.hpp"
-#include "actors/runtime/loop_name.hpp"
 #include "actors/serving/peering/render.hpp"
 #include "http/pki/certificates.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
@@ -15,9 +14,6 @@
 #include "storage/state/quota/growth.hpp"
 
 #include <algorithm>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 
 namespace praetor::actors {
 namespace {
@@ -26,25 +22,6 @@ template <class Unit>
 std::uint64_t gauge_units(span duration) {
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<Unit>(duration).count());
-}
-
-// The CPU time of each loop's thread in milliseconds, by thread ID. Thread IDs
-// ascend in the order in which the loops were started.
-std::map<unsigned long, std::uint64_t> read_loop_cpu_ms() {
-  std::map<unsigned long, std::uint64_t> cpu_ms;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator task("/proc/self/task", failure),
-       end;
-       !failure && task != end; task.increment(failure)) {
-    std::string name;
-    std::ifstream(task->path() / "comm") >> name;
-    std::uint64_t nanoseconds = 0;
-    std::ifstream schedstat(task->path() / "schedstat");
-    if (name == io::loop_thread_name && schedstat >> nanoseconds)
-      cpu_ms[std::strtoul(task->path().filename().c_str(), nullptr, 10)] =
-          nanoseconds / 1'000'000;
-  }
-  return cpu_ms;
 }
 
 void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
@@ -61,14 +38,14 @@ void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
   if (auto limit = container_memory_max(); limit > 0)
     gauges.push_back({"runtime.memory_max_bytes", limit});
   std::size_t number = 0;
-  for (auto& [thread_id, cpu_ms] : read_loop_cpu_ms())
+  for (auto* loop : context.all_loops) {
+    const auto name = "runtime.loop." + std::to_string(number++);
+    gauges.push_back({name + ".cpu_ms", gauge_units<std::chrono::milliseconds>(
+                                            loop->cpu_time())});
     gauges.push_back(
-        {"runtime.loop." + std::to_string(number++) + ".cpu_ms", cpu_ms});
-  number = 0;
-  for (auto* loop : context.all_loops)
-    gauges.push_back(
-        {"runtime.loop." + std::to_string(number++) + ".longest_turn_us",
+        {name + ".longest_turn_us",
          gauge_units<std::chrono::microseconds>(loop->longest_turn())});
+  }
   for (auto& actor : collect_actor_usage(context)) {
     gauges.push_back({"runtime.actor." + actor.name + ".busy_ms",
                       gauge_units<std::chrono::milliseconds>(actor.busy)});

@@ -196,7 +196,7 @@ void prepare_watch(client_job& job, pending_call& rpc, instant now) {
   if (now - rpc.wait_start >= std::chrono::milliseconds(100))
     shorten_wait(rpc.request, now - std::exchange(rpc.wait_start, now));
   // A view must know at once that it is no longer kept current.
-  if (is_subscription(rpc.request) ||
+  if (is_subscription(rpc.request.headers) ||
       job.plan.sent_for == request_plan::purpose::waiting_poll) {
     job.until = {};
     job.losses = lost_questions_max;
@@ -233,6 +233,8 @@ void send_call(server_client_ptr self, read_batch::group&& group) {
         prepare_attempt(self->state, *job, *rpc);
         auto receiver = receiver_for(self->state, *job, &server::rpc_server);
         self->state.asked[request.ticket] = {receiver, job};
+        // The link encodes it at once, so it returns without a copy.
+        auto lent = caf::make_message(at::call::value, std::move(request));
         ask_first_server<remote_reply>(
             self, job, &server::rpc_server,
             [=](remote_reply& reply) {
@@ -248,7 +250,8 @@ void send_call(server_client_ptr self, read_batch::group&& group) {
                                            remote_reply(whole));
                              });
             },
-            at::call::value, request);
+            lent);
+        request = std::move(lent.get_mutable_as<remote_request>(1));
       },
       [=, &takes_copy = new_job->takes_copy](error cause) {
         auto reply = failure_reply(std::move(cause));

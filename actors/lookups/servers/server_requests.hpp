@@ -63,21 +63,25 @@ void ask_first_server(server_client_ptr self,
   auto receiver = receiver_for(self->state, *job, which);
   auto serial = track_attempt(self, job);
   io::wake_batch::note_other_thread(); // the loop may poll for the reply
-  request(self, receiver, what...)
-      .then_take(
-          [=, done = std::move(done)](Reply& reply) mutable {
-            if (!settle_attempt(self->state, serial))
-              return;
-            self->state.selector.on_response(id, self->state.time->now());
-            if (lacks_leader(reply))
-              on_refusal(self, id,
-                         job->requires_current && was_declined(reply));
-            done(reply);
-          },
-          [=](caf::error& cause) {
-            if (settle_attempt(self->state, serial))
-              on_lost_reply(self, job, id, cause);
-          });
+  auto pending = [&] {
+    if constexpr ((std::is_same_v<Ts, caf::message> && ...))
+      return request_kept<Reply>(self, receiver, what...);
+    else
+      return request(self, receiver, what...);
+  }();
+  pending.then_take(
+      [=, done = std::move(done)](Reply& reply) mutable {
+        if (!settle_attempt(self->state, serial))
+          return;
+        self->state.selector.on_response(id, self->state.time->now());
+        if (lacks_leader(reply))
+          on_refusal(self, id, job->requires_current && was_declined(reply));
+        done(reply);
+      },
+      [=](caf::error& cause) {
+        if (settle_attempt(self->state, serial))
+          on_lost_reply(self, job, id, cause);
+      });
 }
 
 caf::typed_response_promise<remote_packet>

@@ -102,17 +102,16 @@ std::optional<remote_reply> admit_hashed_token(rpc_server_state& server,
 }
 
 // The agent that has read the body may have higher limits than this server.
-void limit_body(const rpc_server_state& state, http::request& request) {
+std::string limit_body(const rpc_server_state& state, http::request& request) {
   if (!state.body_bytes_max)
-    return;
+    return {};
   request.body_max = state.body_bytes_max(request);
   if (request.body_length > request.body_max &&
       is_limited_by_sender(*state.with, request))
     request.body_max =
         http::body_bytes_max(request.policy().body, http::body_settings_max);
   request.body_too_large = request.body_length > request.body_max;
-  if (request.body_too_large)
-    request.body.clear();
+  return request.body_too_large ? std::exchange(request.body, {}) : "";
 }
 
 // A fleet's blocking queries are most of the calls. Only their memory limits
@@ -197,15 +196,17 @@ bool admit_call(rpc_server_state& server, const open_request& call,
       !must_forward_to_leader(routed.placement.node, with.readers->source()));
   constexpr std::size_t other_token_bytes = 512; // in `view_publisher`
   opened.request_bytes +=
-      other_token_bytes * std::ranges::count(origin.headers, other_token_header,
+      other_token_bytes * std::ranges::count(request.headers,
+                                             other_token_header,
                                              &http::header::name);
   constexpr std::size_t subscription_bytes = 1024;
-  if (is_subscription(origin))
+  const bool subscribes = is_subscription(request.headers);
+  if (subscribes)
     opened.request_bytes += subscription_bytes;
   // Only HTTP sessions set these. An agent's own requests, such as those for
   // alias checks and for resolving tokens, are never throttled.
   const bool is_from_client = opened.takes_parts || !opened.by.address.empty();
-  if (is_from_client && !is_subscription(origin))
+  if (is_from_client && !subscribes)
     opened.watch.begin(with, request, symptoms::channel::forwarded);
   if (is_from_client && has_client_limits(with)) {
     const auto token = http::token_of(request);

@@ -30,8 +30,8 @@ bool is_blocking_query(const remote_request& request) {
 
 } // namespace
 
-bool is_subscription(const remote_request& request) {
-  return std::ranges::count(request.headers,
+bool is_subscription(const std::vector<http::header>& headers) {
+  return std::ranges::count(headers,
                             std::string_view(view_protocol::stamp_header),
                             &http::header::name) > 0;
 }

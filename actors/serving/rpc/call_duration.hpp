@@ -6,7 +6,7 @@
 
 namespace praetor::actors {
 
-bool is_subscription(const remote_request& request);
+bool is_subscription(const std::vector<http::header>& headers);
 bool follows_changes(const remote_request& request);
 bool may_take_long(const remote_request& request);
 /// A blocking query that moves to another server must end when its client

@@ -28,16 +28,28 @@ http::rendered_ptr from_remote(const remote_reply& given,
   return what;
 }
 
-http::request request_of(const remote_request& asked) {
+http::request request_of(remote_request asked) {
+  return take_request(asked);
+}
+
+http::request take_request(remote_request& asked) {
   http::request request;
   request.method_text = asked.method;
   request.verb = http::method_named(asked.method);
   request.head_only = request.verb == http::method::head;
-  request.target = asked.target;
-  request.headers = asked.headers;
-  request.body = asked.body;
-  request.body_length = asked.body.size();
+  request.target = std::move(asked.target);
+  request.headers = std::move(asked.headers);
+  request.body = std::move(asked.body);
+  request.body_length = request.body.size();
   return request;
+}
+
+remote_request rejoined(remote_request rest, const http::request& taken) {
+  rest.target = taken.target;
+  rest.headers = taken.headers;
+  if (!taken.body_too_large)
+    rest.body = taken.body;
+  return rest;
 }
 
 remote_reply reply_head_of(const http::rendered& what,

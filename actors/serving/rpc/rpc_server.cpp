@@ -284,12 +284,13 @@ void route_call(rpc_server_ptr self, const open_request& to,
   if (!admit_call(state, to, asked, request, routed))
     return;
   if (auto* where = std::get_if<http::forward_action>(&what))
-    forward(self, to, *where, asked);
+    forward(self, to, *where, rejoined(asked, request));
   else if (must_forward_to_leader(routed.placement.node, source))
-    forward_to_leader(self, to, asked);
+    forward_to_leader(self, to, rejoined(asked, request));
   else if (has_two_acl_homes(*state.with, request))
     execute_at_acl_home(to, *state.with, std::move(what),
-                        [=](auto& home) { forward(self, to, home, asked); });
+                        [self, to, whole = rejoined(asked, request)](
+                            auto& home) { forward(self, to, home, whole); });
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
   else if (routed.placement.node != http::runs_on::local_agent)
@@ -299,7 +300,7 @@ void route_call(rpc_server_ptr self, const open_request& to,
         400, "this endpoint cannot be forwarded to a server"));
 }
 
-reply_promise call(rpc_server_ptr self, const remote_request& asked,
+reply_promise call(rpc_server_ptr self, remote_request& asked,
                    const request_terms& terms) {
   auto& state = self->state;
   auto sender = self->current_sender();
@@ -308,7 +309,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked,
     promise.deliver(*std::move(part));
     return promise;
   }
-  auto request = request_of(asked);
+  auto request = take_request(asked);
   cancel_repeated_query(self, asked.ticket);
   bool is_known = asked.ticket != 0 && state.numbers.contains(asked.ticket);
   if (!http::read_target(request) || is_known) {
@@ -316,7 +317,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked,
     promise.deliver(error_reply_of(400, "the forwarded request is malformed"));
     return promise;
   }
-  limit_body(state, request);
+  asked.body = limit_body(state, request); // another server has its own limit
   auto& source = state.with->readers->source();
   int writes = request.policy().is_read(asked.method) ? 0 : 1;
   // Counted before the check, so that `node::stop` cannot miss a write.
@@ -356,7 +357,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked,
     one.grant_token = token;
   one.usage.begin(to, *state.with, token);
   one.request_bytes =
-      (4 * (asked.target.size() + token.size())) + (2 * asked.body.size());
+      (4 * (request.target.size() + token.size())) + (2 * request.body_length);
   if (!io::is_contended())
     route_call(self, to, asked, request, token, terms.min_index);
   else
@@ -369,7 +370,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked,
   return promise;
 }
 
-reply_promise dispatch_call(rpc_server_ptr self, const remote_request& asked) {
+reply_promise dispatch_call(rpc_server_ptr self, remote_request& asked) {
   if (self->state.notifier && is_poll(asked))
     return pass_poll(self, asked);
   if (auto known_index = known_index_in(asked))
@@ -377,10 +378,9 @@ reply_promise dispatch_call(rpc_server_ptr self, const remote_request& asked) {
   const auto terms = terms_of(asked, self->state.tag);
   if (!terms.hashed || !self->state.with->access)
     return call(self, asked, terms);
-  auto with_secret = asked;
-  auto rejection = admit_hashed_token(self->state, with_secret, terms);
+  auto rejection = admit_hashed_token(self->state, asked, terms);
   if (!rejection)
-    return call(self, with_secret, terms);
+    return call(self, asked, terms);
   auto promise = self->make_response_promise<remote_reply>();
   promise.deliver(*std::move(rejection));
   return promise;
@@ -462,7 +462,7 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
   // CAF would print each unknown message, with any token in it.
   self->set_default_handler(caf::drop);
   return {
-      [=](at::call, const remote_request& asked) {
+      [=](at::call, remote_request& asked) {
         return dispatch_call(self, asked);
       },
       [=](at::unwatch, std::uint64_t ticket) { unwatch(self, ticket); },

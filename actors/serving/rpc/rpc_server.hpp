@@ -122,8 +122,9 @@ const http::node_context& context_of(rpc_server_state& state,
 /// datacenter.
 std::string acl_datacenter_of(const serving_parts& with,
                               const http::request& request);
-/// Applies this server's limit to the body of a forwarded request.
-void limit_body(const rpc_server_state& state, http::request& request);
+/// Applies this server's limit to the body of a forwarded request. Removes and
+/// returns a body that exceeds it.
+std::string limit_body(const rpc_server_state& state, http::request& request);
 
 /// For a call that may wait long. An eviction arrives as a `watch_answer`.
 void charge_waiting_call(rpc_server_ptr self, std::uint64_t number);

@@ -241,10 +241,13 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
     return c.refuse("Failed to retrieve the " + kind.noun + " list", all);
   json::array entries;
   std::string text;
-  for (const auto& entry : items_of(*all)) {
-    entries.emplace_back(laid_out(kind.entry_looks, entry));
-    text += (text.empty() ? "" : kind.between) +
-            kind.describe(entries.back(), acl.view);
+  for (const auto& entry : view_of_items(*all)) {
+    json::value shown = laid_out(kind.entry_looks, entry);
+    if (c.wants_json())
+      entries.push_back(std::move(shown));
+    else
+      text.append(text.empty() ? "" : kind.between)
+          .append(kind.describe(shown, acl.view));
   }
   return acl.show(entries, text);
 }

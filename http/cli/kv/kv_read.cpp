@@ -7,6 +7,7 @@
 
 #include <boost/json.hpp>
 
+#include "protocol/base/strings.hpp"
 #include <ostream>
 
 namespace praetor::http::cli {
@@ -59,7 +60,7 @@ entry entry_of(const json::value& v, bool base64) {
     out.numbers.push_back(std::to_string(number_of(v, name)));
   auto encoded = text_of(v, "Value");
   auto bytes = decode_base64(encoded);
-  out.value = base64 || !bytes ? encoded : *bytes;
+  out.value = base64 || !bytes ? std::move(encoded) : *std::move(bytes);
   return out;
 }
 
@@ -82,9 +83,10 @@ std::string detailed(const entry& e) {
 
 int list_keys(call& c, const json::value& keys) {
   c.report(keys);
-  for (const auto& k : strings_of(keys))
-    c.say(printable(k));
-  return 0;
+  auto names = strings_of(keys);
+  for (auto& name : names)
+    name = printable(name);
+  return names.empty() ? 0 : c.say(join_with(names, "\n"));
 }
 
 // Prevents a line of a value from looking like another key.
@@ -102,17 +104,16 @@ int list_entries(call& c, const json::value& entries, bool in_detail,
                  bool base64) {
   c.report(entries);
   const bool marks_lines = is_terminal(c.to.out);
-  bool first = true;
-  for (const auto& v : items_of(entries)) {
+  std::string text;
+  for (const auto& v : view_of_items(entries)) {
     auto e = entry_of(v, base64);
     if (marks_lines)
       e.value = with_indented_lines(e.value);
-    if (in_detail && !first)
-      c.say("");
-    first = false;
-    c.say(in_detail ? detailed(e) : printable(e.key) + ":" + e.value);
+    if (!text.empty())
+      text += in_detail ? "\n\n" : "\n";
+    text += in_detail ? detailed(e) : printable(e.key) + ":" + e.value;
   }
-  return 0;
+  return text.empty() ? 0 : c.say(text);
 }
 
 int one_entry(call& c, const json::value& entries, const std::string& key,

@@ -65,9 +65,9 @@ const char* type_of(const hcl_value& value) {
 }
 
 // The position of a value in the text; for an object, that of its first field.
-const std::string& place_of(const hcl_value& value) {
-  return value.items.empty() ? value.first.place
-                             : value.items.front().keys.front().place;
+std::string place_of(const hcl_value& value) {
+  return value.items.empty() ? value.first.place()
+                             : value.items.front().keys.front().place();
 }
 
 error unreadable(const std::string& why) {
@@ -142,7 +142,7 @@ private:
   }
   void tolerate(const hcl_token& at, const std::string& why) {
     if (mistake_)
-      tolerate(unreadable("At " + at.place + ": " + why));
+      tolerate(unreadable("At " + at.place() + ": " + why));
   }
 
   void note_repeated(const hcl_token& key, std::set<std::string>& seen) {
@@ -225,7 +225,7 @@ private:
       return {};
     };
     if (value.kind == hcl_kind::scalar)
-      return unreadable("At " + value.first.place +
+      return unreadable("At " + value.first.place() +
                         ": expected a block, got a single value");
     if (item.keys.size() > 1)
       return add(item.keys[1].value,
