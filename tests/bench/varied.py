@@ -13,6 +13,8 @@ from measuring import main
 from versus import (
     AS_ROOT,
     KEYS,
+    LATENCY,
+    THROUGHPUT,
     both_binaries,
     compare,
     dns_load,
@@ -27,6 +29,9 @@ from node import until
 TOKENS = 100
 TOKEN_FORMAT = "00000000-0000-4000-8000-%012d"
 APP_POLICY = {"Policies": [{"Name": "app"}]}
+REQUESTS = (("Key read", "GET", "/v1/kv/app/%d"),
+            ("Key write", "PUT", "/v1/kv/app/%d"),
+            ("Health", "GET", "/v1/health/service/s%d?passing"))
 
 
 def set_instances(leader, service, count):
@@ -59,11 +64,11 @@ def changing_data(leader):
         changes.result()
 
 
-def random_requests(method, path_format):
+def random_requests(method, path_format, connections):
     path = f'string.format("{path_format}", math.random({KEYS}) - 1)'
     token = f'string.format("{TOKEN_FORMAT}", math.random({TOKENS}))'
     body = 'string.format("%064d", n)' if method == "PUT" else "nil"
-    return http_load("/", 64, f'wrk.format("{method}", {path}, '
+    return http_load("/", connections, f'wrk.format("{method}", {path}, '
                      f'{{["X-Consul-Token"] = {token}}}, {body})')
 
 
@@ -110,18 +115,20 @@ def varied(options):
         return title, "client", during_changes
 
     services = [f"s{random.randrange(KEYS)}" for _ in range(20 * KEYS)]
-    rows = [
-        row("Key read", random_requests("GET", "/v1/kv/app/%d")),
-        row("Key write", random_requests("PUT", "/v1/kv/app/%d")),
-        row("Health", random_requests("GET", "/v1/health/service/s%d?passing")),
-        row("DNS", lambda address: dns_load(address, services))]
+    rows = [row(title, random_requests(*request, 64))
+            for title, *request in REQUESTS]
+    rows.append(row("DNS", lambda address: dns_load(address, services)))
+    single_rows = [row(title, random_requests(*request, 1))
+                   for title, *request in REQUESTS]
     for server in "the leader", "a follower":
         print(f"The client agent's server is {server}:")
-        for each in rows:
-            # Consul's agents change their server every few minutes.
-            for agents in sides:
-                choose_server(agents, server == "the leader")
-            compare(sides, options.rounds, [each], has_heading=each is rows[0])
+        for table, group in (THROUGHPUT, rows), (LATENCY, single_rows):
+            for each in group:
+                # Consul's agents change their server every few minutes.
+                for agents in sides:
+                    choose_server(agents, server == "the leader")
+                compare(sides, options.rounds, [each], table,
+                        has_heading=each is group[0])
 
 
 if __name__ == "__main__":

@@ -132,16 +132,23 @@ def measure(agents, role, workload):
     return requests / SECONDS, (cpu_seconds() - before) / requests * 1e6
 
 
-def compare(sides, rounds, rows, has_heading=True):
+# The first figure of a table, from the requests per second. With a single
+# connection, their inverse is the mean time of one request.
+THROUGHPUT = "Per second", lambda rate: round(rate, -2)
+LATENCY = "Mean µs", lambda rate: 1e6 / rate
+
+
+def compare(sides, rounds, rows, table=THROUGHPUT, has_heading=True):
+    heading, figure_of = table
     if has_heading:
-        print("| Request | Per second | × Consul | CPU µs | Consul's CPU µs |\n"
+        print(f"| Request | {heading} | × Consul | CPU µs | Consul's CPU µs |\n"
               "|---|--:|--:|--:|--:|")
     for title, role, workload in rows:
         samples = []
         for _ in range(rounds):
             (rate, cpu), (consul_rate, consul_cpu) = (
                 measure(agents, role, workload) for agents in sides)
-            samples.append((round(rate, -2), rate / consul_rate, cpu,
+            samples.append((figure_of(rate), rate / consul_rate, cpu,
                             consul_cpu))
         medians = map(statistics.median, zip(*samples, strict=True))
         print("| {} | {:,.0f} | {:.1f} | {:.0f} | {:,.0f} |".format(
