@@ -48,6 +48,8 @@ inline constexpr std::size_t header_size = 12;
 inline constexpr std::size_t plain_udp_size_max = 512;
 /// The length before a message over TCP has sixteen bits.
 inline constexpr std::size_t message_size_max = 65535;
+/// The most SRV records in a response over TCP.
+inline constexpr std::size_t tcp_srv_answers_max = 1024;
 /// An IPv4 or IPv6 datagram holds this much and its headers.
 inline constexpr std::size_t udp_payload_size_max = 65535 - 68;
 
@@ -170,6 +172,7 @@ struct srv_target {
 struct srv_response {
   rcode code = rcode::server_failure;
   std::vector<srv_target> targets;
+  bool is_full = false; // over TCP, further records might not have fitted
 };
 
 /// Decodes the response to an SRV query. A malformed one counts as SERVFAIL.

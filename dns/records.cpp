@@ -11,7 +11,6 @@ namespace {
 
 /// Answers over TCP: more do not fit into 64 KiB even when compressed.
 constexpr std::size_t tcp_answers_max = 4096;
-constexpr std::size_t tcp_srv_answers_max = 1024;
 /// Room that is left free at the end of a datagram, and of a TCP message.
 constexpr std::size_t udp_reserve = 7;
 constexpr std::size_t tcp_reserve = 12;

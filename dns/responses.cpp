@@ -157,6 +157,10 @@ srv_response decode_srv_response(std::string_view packet) {
   }
   for (auto& target : response.targets)
     target.address = addresses[target.name];
+  // An SRV record and its address, each with the longest name.
+  constexpr std::size_t instance_bytes_max = 1024;
+  response.is_full = response.targets.size() >= tcp_srv_answers_max ||
+                     packet.size() + instance_bytes_max > message_size_max;
   return response;
 }
 

@@ -248,7 +248,8 @@ e2e_exhaustive = ['gibibyte_snapshot_test', 'noisy_client_test',
 e2e_extended = e2e_sanitized + [
   # A browser.
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
-  'ui_failures_test', 'ui_permissions_test',
+  'ui_failures_test', 'ui_firefox_test', 'ui_live_test', 'ui_permissions_test',
+  'ui_seeded_test', 'ui_writes_test',
   'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
   'oidc_clients_test',
   'reverse_proxy_test',

@@ -41,7 +41,9 @@ struct summary_writer {
     if (!read.query.page.is_set())
       write_instance_health(json, summary.services());
     else
-      write_page(json, select_page(summary.services(), read.query));
+      write_page(json,
+                 select_page(summary.services(!read.query.page->search.empty()),
+                             read.query));
     return summary.acls_hide_instances();
   }
 

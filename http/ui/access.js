@@ -4,10 +4,11 @@
 import { h } from './view.js';
 import { place } from './api.js';
 import { intentions_tab } from './intentions.js';
+import { follow } from './live.js';
 import {
   filter_box, heading, matches, none, not_yet, notice, tabs, url,
 } from './parts.js';
-import { draw_record, open_record } from './record.js';
+import { draw_record, is_dirty, open_record } from './record.js';
 import { kinds, new_record_link } from './records.js';
 import { table } from './table.js';
 
@@ -22,10 +23,12 @@ function place_of(view) {
 }
 
 async function open(view) {
+  const { signal } = view;
   await place.learnt;
+  if (signal.aborted) return;
   const { kind, id } = place_of(view);
   if (kind !== intentions && id !== null) return open_record(view, kind, id);
-  view.follow(kind.list, {}, list => { view.data = Object.values(list || []); });
+  follow(view, kind.list, {}, list => { view.data = Object.values(list || []); });
 }
 
 // What the token may not read is absent.
@@ -45,8 +48,8 @@ function draw_list(view, kind) {
 function draw(view) {
   const { kind, id } = place_of(view);
   if (kind !== intentions && id !== null) return [menu(kind), draw_record(view, kind, id)];
-  return [heading(view, kind.title), menu(kind), not_yet(view)
-    || (kind === intentions ? intentions_tab(view) : draw_list(view, kind))];
+  return [heading(view, kind.title), menu(kind),
+    kind === intentions ? intentions_tab(view) : not_yet(view) || draw_list(view, kind)];
 }
 
-export const access_view = { title: view => place_of(view).kind.title, open, draw };
+export const access_view = { title: view => place_of(view).kind.title, open, draw, is_dirty };

@@ -3,18 +3,8 @@
 
 import { parse_json } from './format.js';
 
-// Shortened if a reverse proxy gives up on blocking queries earlier.
-let wait_ms = 300_000;
-const WAIT_MIN_MS = 1_000;
-// Time between two answers of a view at least, for storms of changes. A change
-// that comes alone is shown at once.
-const ANSWERS_APART_MS = 250;
-const POLLS_APART_MS = 2_000;
-const RETRY_FIRST_MS = 500;
-const RETRY_LAST_MS = 10_000;
-// Pause between requests for something that is missing and has no index to wait
-// for.
-const MISSING_APART_MS = 2_000;
+// Longer than the servers take to give up on a write.
+const WRITE_MS = 60_000;
 
 // The web UI is served from the directory above this script.
 export const root = new URL('..', import.meta.url).pathname;
@@ -75,6 +65,9 @@ export class Refusal extends Error {
   }
 }
 
+// A failure that this page has found itself. Its message is meant for the user.
+export class Mistake extends Error {}
+
 export const is_missing = error => error instanceof Refusal && error.status === 404;
 export const is_unavailable = error => error instanceof Refusal && error.status === 501;
 
@@ -84,12 +77,28 @@ export const is_denial = error => cause_of(error).startsWith('Permission denied'
 export const is_token_not_found = error =>
   /^(ACL system must be bootstrapped[^:]*: )?ACL not found/.test(cause_of(error));
 
+// The API words these errors as Go does, because programs match on them.
+const in_plain_words = text => text
+  .replace(/^(Bad request: )?(\w+ decoding failed: )?/, '')
+  .replace(/strconv\.Parse\w+: parsing "(.*?)": value out of range/, '“$1” is too large.')
+  .replace(/strconv\.Parse\w+: parsing "(.*?)": invalid syntax/, '“$1” is not a valid number.')
+  .replace(/time: (?:unknown unit .*? in|missing unit in|invalid) duration "?([^"\s]*)"?/,
+    '“$1” is not a duration. Use the units h, m, s and ms, as in 36h or 1h30m.');
+
 // Explains an error to a person: a title, and the agent's own words.
 export function explain(error) {
+  if (error instanceof Mistake) return { title: 'Nothing was changed', text: error.message };
+  const { title, text } = explain_response(error);
+  return { title, text: [error.progress, text].filter(Boolean).join(' ') };
+}
+
+function explain_response(error) {
   // A reverse proxy reports an unreachable agent with an HTML page.
   if (!(error instanceof Refusal) || (error.status >= 502 && error.message.startsWith('<')))
-    return { title: 'The agent cannot be reached',
-             text: 'The agent or the network is down. This page retries automatically.' };
+    return { title: 'The agent cannot be reached', text: 'The agent or the network is down.'
+      + (error.is_write
+        ? ' The change may or may not have been applied; check before you repeat it.'
+        : '') };
   const text = cause_of(error);
   if (/^No cluster leader/.test(text))
     return { title: 'The cluster has no leader',
@@ -99,10 +108,10 @@ export function explain(error) {
              text: 'Start the servers, or check the network and the agent’s retry_join.' };
   if (/^No path to datacenter/.test(text))
     return { title: 'No path to this datacenter',
-             text: `This agent knows no server in “${place.datacenter}”.` };
+             text: `This agent knows no server in “${error.datacenter}”.` };
   if (is_token_not_found(error))
     return { title: 'ACL token not found',
-             text: `The token does not exist in “${place.datacenter}”, or it has expired. `
+             text: `The token does not exist in “${error.datacenter}”, or it has expired. `
                  + 'Set another token at the top right.' };
   if (error.status === 403)
     return { title: 'Access denied',
@@ -113,7 +122,8 @@ export function explain(error) {
   if (error.status === 501) return { title: 'Not available', text };
   if (error.status === 404)
     return { title: 'Not found', text: text || 'The resource does not exist.' };
-  return { title: `The agent responded with status ${error.status}`, text };
+  return { title: error.is_write ? 'The change failed'
+    : `The agent responded with status ${error.status}`, text: in_plain_words(text) };
 }
 
 // Browsers drop the segments '.' and '..' even if their dots are escaped, so the
@@ -134,7 +144,8 @@ function with_query(path, query) {
   const given = new URLSearchParams();
   if (place.datacenter !== place.own) given.set('dc', place.datacenter);
   for (const name in query) if (query[name] != null) given.set(name, query[name]);
-  if (path.startsWith('/v1/kv') && UNPRINTABLE.test(decodeURIComponent(path)))
+  if (path.startsWith('/v1/kv') && !given.has('literal')
+      && UNPRINTABLE.test(decodeURIComponent(path)))
     given.set('literal', '');
   return given.size ? `${path}?${given}` : path;
 }
@@ -153,19 +164,25 @@ async function request(path, { query, method = 'GET', body, signal, raw, as }) {
   access.intention_policy =
     answer.headers.get('X-Praetor-Default-Intention-Policy') || access.intention_policy;
   access.filtered ||= answer.headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true';
-  if (!answer.ok) throw new Refusal(answer.status, (await answer.text()).trim(), index);
+  if (!answer.ok)
+    throw Object.assign(new Refusal(answer.status, (await answer.text()).trim(), index),
+      { datacenter: query?.dc || place.datacenter });
   if (raw) return { body: await answer.arrayBuffer(), index };
   const text = await answer.text();
   const is_truncated = answer.headers.has('X-Consul-Results-Truncated');
-  const last_contact_ms = Number(answer.headers.get('X-Consul-LastContact'));
-  return { body: text ? parse_json(text) : null, index, is_truncated, last_contact_ms };
+  return { body: text ? parse_json(text) : null, length: text.length, index, is_truncated,
+           last_contact_ms: Number(answer.headers.get('X-Consul-LastContact')),
+           history_bytes: Number(answer.headers.get('X-Praetor-History-Bytes')) };
 }
 
 // Like `request`, but a read starts again, without blocking, when the leader is
 // lost or returns. `is_read` marks a read whose method is not GET.
 export async function ask(path, options = {}) {
   const { method = 'GET', is_read = method === 'GET', query, signal } = options;
-  if (!is_read || signal?.aborted) return request(path, options);
+  if (!is_read)
+    return request(path, { ...options, signal: AbortSignal.timeout(WRITE_MS) })
+      .catch(error => Promise.reject(Object.assign(error, { is_write: true })));
+  if (signal?.aborted) return request(path, options);
   const attempt = new AbortController();
   const abort = () => attempt.abort();
   signal?.addEventListener('abort', abort);
@@ -186,111 +203,3 @@ export const get = async (path, query, signal) => (await ask(path, { query, sign
 export const send = async (method, path, query, body) =>
   (await ask(path, { query, body, method })).body;
 export const put = (path, query, body) => send('PUT', path, query, body);
-
-export const pause = (ms, signal) => new Promise(done => {
-  if (signal?.aborted) return done();
-  const end = () => {
-    clearTimeout(timer);
-    signal?.removeEventListener('abort', end);
-    done();
-  };
-  const timer = setTimeout(end, ms);
-  signal?.addEventListener('abort', end);
-});
-
-// Calls `read` repeatedly while the view is visible, for data that has no
-// blocking query, and redraws unless it returns false. Returns a function that
-// skips the current pause.
-export function poll(view, interval_ms, read) {
-  const { signal } = view;
-  let wake;
-  const refresh = () => wake?.abort();
-  signal.addEventListener('abort', refresh);
-  (async () => {
-    for (await until_visible(signal); !signal.aborted; await until_visible(signal)) {
-      wake = new AbortController();
-      const result = await read().catch(error => { if (!signal.aborted) view.error = error; });
-      if (result !== false) view.redraw();
-      await pause(interval_ms, wake.signal);
-    }
-  })();
-  return refresh;
-}
-
-const until_visible = signal => new Promise(done => {
-  const look = () => {
-    if (document.hidden && !signal.aborted) return;
-    document.removeEventListener('visibilitychange', look);
-    signal.removeEventListener('abort', look);
-    done();
-  };
-  document.addEventListener('visibilitychange', look);
-  signal.addEventListener('abort', look, { once: true });
-  look();
-});
-
-// A signal that also aborts when the page is hidden.
-function while_visible(signal) {
-  const attempt = new AbortController();
-  const look = () => (document.hidden || signal.aborted) && attempt.abort();
-  document.addEventListener('visibilitychange', look);
-  signal.addEventListener('abort', look);
-  const release = () => {
-    document.removeEventListener('visibilitychange', look);
-    signal.removeEventListener('abort', look);
-  };
-  return [attempt.signal, release];
-}
-
-// Reads once. If it blocks, waits for an answer that is newer.
-async function ask_newer(path, query, index, signal, blocks) {
-  const waiting = index && blocks ? { index, wait: `${wait_ms}ms`, client: CLIENT } : {};
-  if (typeof query === 'function') query = query(index);
-  const started = performance.now();
-  try {
-    return await ask(path, { query: { ...query, ...waiting }, signal });
-  } catch (error) {
-    if (is_missing(error)) return { body: null, index: error.index };
-    if (waiting.index && error.status === 504) {
-      wait_ms = Math.max(WAIT_MIN_MS, Math.round((performance.now() - started) * 0.8));
-      return ask_newer(path, query, index, signal, false);
-    }
-    throw error;
-  }
-}
-
-// Follows a read until the signal aborts: one blocking query after the other,
-// and none while the page is hidden. Missing data arrives as null. The query
-// may be a function of the last index. With `polls`, and while there is no leader,
-// the read is repeated instead, which leaves its connection free for others.
-export async function follow(path, query, signal, { on_answer, on_error, on_state, polls }) {
-  let index = 0, failures = 0, answered = 0;
-  while (!signal.aborted) {
-    if (document.hidden) on_state('paused');
-    await until_visible(signal);
-    const [awake, release] = while_visible(signal);
-    try {
-      const blocks = !polls && !quorum.is_lost;
-      const apart_ms = blocks ? ANSWERS_APART_MS : POLLS_APART_MS;
-      if (index) await pause(answered + apart_ms - performance.now(), awake);
-      if (awake.aborted) continue;
-      const got = await ask_newer(path, query, index, awake, blocks);
-      answered = performance.now();
-      failures = 0;
-      on_state('live');
-      if (!index || got.index !== index)
-        await on_answer(got.body, got.index, awake, got.is_truncated);
-      // An index that went back belongs to another history: start again.
-      index = got.index < index ? 0 : got.index;
-      if (!got.index) await pause(MISSING_APART_MS, awake);
-    } catch (error) {
-      if (awake.aborted) continue;
-      index = 0;
-      on_error(error);
-      on_state('retrying');
-      await pause(Math.min(RETRY_FIRST_MS * 2 ** failures++, RETRY_LAST_MS), awake);
-    } finally {
-      release();
-    }
-  }
-}

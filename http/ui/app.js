@@ -1,9 +1,11 @@
 // The frame around the views: addresses, shortcuts, and what all views share.
 
 import { draw, h } from './view.js';
-import { TOKEN_KEY, access, follow, get, place, quorum, root, token } from './api.js';
+import { act, failure_notice } from './actions.js';
+import { TOKEN_KEY, access, get, place, quorum, root, token } from './api.js';
 import {
   button, dialog, field, form, has_typed, heading, link, notice, row, shown, submit_row, url,
+  writing,
 } from './parts.js';
 import { access_view } from './access.js';
 import { changes } from './changes.js';
@@ -21,13 +23,14 @@ import {
   begin_sign_in, complete_sign_in, forget_old_users, is_callback, read_methods, sign_on, sign_out,
   signed_in_user,
 } from './login.js';
+import { lagging_source, poll } from './live.js';
 import { lookup } from './lookup.js';
 import { mesh } from './mesh.js';
 import { moved, section_of } from './moved.js';
 import { node, nodes } from './nodes.js';
 import { overview } from './overview.js';
 import { peers_view } from './peers.js';
-import { is_deciding, refresh_permissions } from './permissions.js';
+import { is_deciding, watch_permissions } from './permissions.js';
 import { freshness_badge, stale_banner, watch_quorum } from './quorum.js';
 import { search } from './search.js';
 import { service } from './service.js';
@@ -37,6 +40,8 @@ import { density } from './table.js';
 const SEQUENCE_MS = 1500; // between the two keys of "g s"
 const MANAGEMENT_POLICY = '00000000-0000-0000-0000-000000000001';
 const SAID_MS = 8000; // how long a message stays, for slow readers
+const UNDO_MS = 120_000;
+const DATACENTERS_MS = 10_000;
 
 const kv_view = (name, query) => query.has('find') ? search : query.has('compare') ? compare
   : query.has('history') ? history_view : is_folder({ name, query }) ? folder : key;
@@ -69,7 +74,7 @@ const groups = {
 };
 const sections = Object.values(groups).flat();
 
-const frame = { view: null, address: '', dialog: null, datacenters: [], said: '' };
+const frame = { view: null, address: '', dialog: null, datacenters: [], said: '', visits: 0 };
 
 // -- addresses
 
@@ -89,8 +94,11 @@ function parse(location) {
   // These are also likely names of datacenters.
   const has_datacenter = !is_section(parts[0])
     || (['overview', 'config', 'peers'].includes(parts[0]) && is_section(parts[1]));
-  const datacenter = (has_datacenter && parts.shift()) || place.own;
-  if (datacenter !== place.datacenter) quorum.set_lost(false);
+  const datacenter = (has_datacenter && parts.shift().toLowerCase()) || place.own;
+  if (datacenter !== place.datacenter) {
+    quorum.set_lost(false);
+    frame.undo = null;
+  }
   place.datacenter = datacenter;
   const query = new URLSearchParams(location.search);
   const { at, name, is_new } = section_of(parts.shift() || 'overview', parts.join('/'));
@@ -105,34 +113,61 @@ const nowhere = {
     notice('quiet', location.pathname, ' ', link(url('services'), 'All services'))],
 };
 
-function show({ scroll = 0, focus = true } = {}) {
+// What a page keeps when it reads its data anew. `input` is for what the user has entered.
+function view_base(at, name, query, input) {
+  const base = { name, query, input, section: at, redraw, say,
+    of: sections.find(one => one.at === at)?.view(name, query) || nowhere,
+    is_shown: () => Object.getPrototypeOf(frame.view) === base,
+    go: (...where) => base.is_shown() && go(...where),
+    ask_user: make => base.is_shown() && ask_user(make),
+    dialog_signal: () => frame.dialog_stop.signal,
+    log_in: () => open_token_dialog(),
+    set_query: (key, text) => set_query(frame.view, key, text),
+    get error() { return lagging_source(this)?.error; } };
+  return base;
+}
+
+function show({ scroll = 0, focus = true, input = {} } = {}) {
   frame.view?.stop.abort();
   frame.address = location.href;
   const { at, name, query } = parse(location);
-  const section = sections.find(one => one.at === at);
-  const of = section ? section.view(name, query) : nowhere;
-  const view = frame.view = {
-    of, name, query, section: at, live: 'loading', data: undefined, error: null,
-    scroll, stop: new AbortController(), redraw, go, say, ask_user,
-    follow: (...read) => follow_in(view, ...read),
-    log_in: () => open_token_dialog(),
-    set_query: (key, text) => set_query(view, key, text),
-  };
-  view.signal = view.stop.signal;
-  frame.dialog = null;
+  ask_user(null);
+  if (focus) frame.visits++;
+  frame.view = Object.create(view_base(at, name, query, input));
+  open_view(frame.view, false);
+  Object.assign(frame.view, { scroll, focus });
+}
+
+// Drops everything that the page has read, and reads it again with the present rights.
+function open_view(view, has_input) {
+  view.stop?.abort();
+  for (const name of Object.keys(view)) delete view[name];
+  view.stop = new AbortController();
+  Object.assign(view, { signal: view.stop.signal, sources: new Set() });
   access.filtered = false;
-  view.focus = focus;
   watch_quorum(view);
-  refresh_permissions(view);
+  watch_permissions(view, on_new_rights, has_input);
   read_identity(view);
-  of.open(view);
+  poll(view, DATACENTERS_MS, async signal => {
+    frame.datacenters = await get('/v1/catalog/datacenters', {}, signal)
+      .catch(() => frame.datacenters);
+  });
+  view.of.open(view);
   redraw();
+}
+
+// A dialog may show data too, so it stays only for its input.
+function on_new_rights() {
+  frame.undo = null;
+  if (!has_dialog_input() && !writing.is_pending && frame.dialog !== token_dialog) ask_user(null);
+  learn_place();
+  open_view(frame.view, is_editing());
 }
 
 // Leaves an address of Consul that names nothing here for the one that does.
 // Returns whether it did.
 function follow_move(view) {
-  if (view.data === undefined && !view.error) return false;
+  if (view.data === undefined && view.error?.status !== 403) return false;
   const first = !view.answered;
   view.answered = true;
   const is_nothing = !view.data || view.data.length === 0;
@@ -141,49 +176,22 @@ function follow_move(view) {
   return Boolean(to);
 }
 
-function follow_in(view, path, query, told, signal = view.signal) {
-  const still = () => frame.view === view;
-  return follow(path, query, signal, {
-    on_answer: async (...answer) => {
-      // Another read of the same view may still be failing.
-      if (view.error?.path === path || !view.error?.path) view.error = null;
-      await told(...answer);
-      if (still() && !follow_move(view)) redraw();
-    },
-    on_error: error => {
-      view.error = Object.assign(error, { path });
-      if (still() && !(error.status === 403 && follow_move(view))) redraw();
-    },
-    on_state: state => { view.live = state; if (still()) redraw(); },
-  });
-}
-
-// Reads a page's data anew, and keeps what is being edited there.
-function open_again(view) {
-  view.stop.abort();
-  view.stop = new AbortController();
-  view.signal = view.stop.signal;
-  learn_place();
-  watch_quorum(view);
-  refresh_permissions(view, { has_input: true });
-  read_identity(view);
-  view.of.open(view);
-}
-
 function keep_scroll() {
   history.replaceState({ scroll: scrollY }, '');
 }
 
 const has_text = selector => [...document.querySelectorAll(selector)].some(has_typed);
-const is_editing = () => frame.view?.is_dirty?.() || has_text('main form');
-const has_work = () => is_editing() || (frame.dialog && has_text('dialog'));
+const is_editing = () => frame.view.of.is_dirty?.(frame.view) || has_text('main form');
+const has_dialog_input = () => Boolean(frame.dialog) && has_text('dialog');
+const has_work = () => Boolean(frame.view) && (is_editing() || has_dialog_input());
 const would_lose_work = () => has_work() && !confirm('Leave without saving?');
 
-function go(to, { replace = false, focus = true } = {}) {
-  if (would_lose_work()) return;
+// With `input`, the caller has dealt with unsaved input, and the next page starts with this one.
+function go(to, { replace = false, focus = true, input } = {}) {
+  if (!input && would_lose_work()) return;
   if (!replace) keep_scroll();
   history[replace ? 'replaceState' : 'pushState']({ scroll: 0 }, '', to);
-  show({ focus });
+  show({ focus, input });
 }
 
 function set_query(view, key, text) {
@@ -208,17 +216,27 @@ function redraw() {
   });
 }
 
-// Shows a message, which screen readers read out.
-function say(text) {
-  frame.said = text;
+// Shows a message, which screen readers read out. `undo` is a write for `act`.
+function say(text, undo) {
+  Object.assign(frame, { said: text, undo });
   clearTimeout(frame.forget);
-  if (text) frame.forget = setTimeout(say, SAID_MS, '');
+  if (text) frame.forget = setTimeout(say, undo ? UNDO_MS : SAID_MS, '');
   redraw();
+}
+
+// An undo that has failed can be tried again.
+function run_undo({ said, undo, view }) {
+  act(view, () => undo().catch(error => {
+    say(said, undo);
+    throw error;
+  }));
 }
 
 function ask_user(make) {
   if (make && !frame.dialog) frame.opener = document.activeElement;
-  frame.dialog = make;
+  frame.dialog_stop?.abort();
+  Object.assign(frame, { dialog: make, dialog_stop: new AbortController() });
+  if (frame.view) frame.view.failure = null;
   redraw();
 }
 
@@ -252,6 +270,9 @@ function header(view) {
 
 function draw_all() {
   const view = frame.view;
+  if (follow_move(view)) return;
+  // A read that had succeeded is now denied.
+  if (view.error?.status === 403 && lagging_source(view).at) return on_new_rights();
   let content;
   try {
     content = view.of.draw(view);
@@ -264,14 +285,17 @@ function draw_all() {
   const trouble = quorum.is_lost ? 'No leader' : view.data && view.of.trouble?.(view);
   document.title = `${trouble ? trouble + ' · ' : ''}${title} · praetor`;
   document.documentElement.classList.toggle('compact', density.is_compact);
-  const focused = document.activeElement;
+  // A field loses the focus when its dialog is disabled for a write.
+  const focused = document.querySelector('dialog') || document.activeElement;
   draw(document.getElementById('app'),
     h('a', { class: 'skip', href: '#main' }, 'Skip to the content'),
     header(view),
-    h('main', { id: 'main', key: location.pathname + view.name, tabindex: '-1',
-                'aria-busy': String(is_deciding()) },
-      stale_banner(view), content),
-    h('p', { class: 'said', role: 'status', 'aria-live': 'polite' }, frame.said),
+    h('main', { id: 'main', key: frame.visits, tabindex: '-1',
+                'aria-busy': String(is_deciding() || writing.is_pending) },
+      stale_banner(view), content, !frame.dialog && failure_notice(view)),
+    h('p', { class: 'said', role: 'status', 'aria-live': 'polite' },
+      writing.is_pending && !frame.dialog ? 'Waiting for the cluster' : frame.said,
+      frame.undo && button('Undo', () => run_undo(frame))),
     frame.dialog && frame.dialog());
   if (!focused.isConnected) focus_after(focused);
   settle(view);
@@ -303,11 +327,9 @@ function use_token(secret, is_remembered) {
   token.set(secret, is_remembered);
   forget_old_users();
   say(secret ? 'The token is set.' : 'The token is removed.');
-  frame.dialog = null;
-  on_token_change();
+  ask_user(null);
+  on_new_rights();
 }
-
-const on_token_change = () => has_work() ? open_again(frame.view) : start_again();
 
 function open_token_dialog(problem = '') {
   sign_on.problem = problem;
@@ -369,6 +391,14 @@ function step(direction) {
   links[Math.min(Math.max(next, 0), links.length - 1)].focus();
 }
 
+// A page without a search leads to that of the services, which also finds nodes and addresses.
+function focus_search() {
+  const find = () => document.querySelector('main input[type=search]')
+    || document.querySelector('main input[name=find]');
+  if (!find()) go(url('services'));
+  queueMicrotask(() => find()?.focus());
+}
+
 function on_key(event) {
   const field = event.target.closest('input, textarea, select');
   if (event.key === 'Escape' && field && !event.target.closest('dialog')) field.blur();
@@ -377,17 +407,24 @@ function on_key(event) {
   const second = event.timeStamp - went < SEQUENCE_MS;
   went = 0;
   const section = second && sections.find(one => one.key === event.key);
-  const act = {
+  const action = {
     g: () => { went = event.timeStamp; },
     j: () => step(1), k: () => step(-1),
     '?': () => ask_user(help_dialog),
-    '/': () => document.querySelector('main input[type=search]')?.focus(),
+    '/': focus_search,
     e: () => document.querySelector('main [data-key=e]')?.click(),
   }[event.key];
-  if (!section && !act) return;
+  if (!section && !action) return;
   event.preventDefault();
   if (section) go(url(section.at));
-  else act();
+  else action();
+}
+
+// The second click of a double click could hit the button that has replaced the first one.
+function ignore_second_click(event) {
+  if (event.detail < 2 || !event.target.closest('[type=submit], .danger, .said button')) return;
+  event.preventDefault();
+  event.stopPropagation();
 }
 
 function on_click(event) {
@@ -439,11 +476,14 @@ addEventListener('popstate', event => {
   if (would_lose_work()) history.pushState(null, '', frame.address);
   else show({ scroll: event.state?.scroll || 0 });
 });
-addEventListener('beforeunload', event => has_work() && event.preventDefault());
-addEventListener('storage', event => event.key === TOKEN_KEY && on_token_change());
+addEventListener('beforeunload', event =>
+  (has_work() || writing.is_pending) && event.preventDefault());
+addEventListener('storage', event => event.key === TOKEN_KEY && on_new_rights());
 addEventListener('copied', event => say(event.detail));
 addEventListener('keydown', on_key);
+addEventListener('click', ignore_second_click, { capture: true });
 addEventListener('click', on_click);
+document.addEventListener('visibilitychange', () => frame.view && redraw());
 let frames = false;
 for (const what of ['scroll', 'resize'])
   addEventListener(what, () => {

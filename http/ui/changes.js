@@ -2,9 +2,10 @@
 // services, nodes and keys.
 
 import { h } from './view.js';
-import { explain, follow, get, place } from './api.js';
+import { explain, get, place } from './api.js';
 import { author, change_words, subject_of } from './change.js';
 import { count, moment } from './format.js';
+import { follow } from './live.js';
 import {
   button, filter_box, heading, link, matches, none, not_yet, notice, quiet, row, shown, tabs, url,
 } from './parts.js';
@@ -36,7 +37,7 @@ function follower(into, scope, most) {
     is_first = !index;
     return { 'check-output': false, ...scope, last, since: index || null };
   };
-  return [query, (body, index, signal, is_truncated) => {
+  return [query, (body, signal, { is_truncated }) => {
     const list = body || [];
     const limit = most + (into.older || 0);
     const is_full = list.length === last || is_truncated;
@@ -70,11 +71,8 @@ const change_table = (view, rows) => table(view, 'changes', 'Changes, newest fir
 export function follow_strip(view, scope) {
   const strip = view.strip = { scope };
   const [query, told] = follower(strip, scope, STRIP_MAX);
-  follow('/v1/changes', query, view.signal, {
-    on_answer: (...answer) => { strip.error = null; told(...answer); view.redraw(); },
-    on_error: error => { strip.error = error; view.redraw(); },
-    on_state: () => {}, polls: true,
-  });
+  follow(view, '/v1/changes', query, (...answer) => { strip.error = null; told(...answer); },
+    { on_error: error => { strip.error = error; } });
 }
 
 export const change_strip = (view, title = 'Change history') => {
@@ -96,9 +94,7 @@ const scope_of = view => Object.fromEntries([...view.query].filter(([key]) =>
 function open(view) {
   const log = {};
   const [query, told] = follower(log, scope_of(view), KEPT_MAX);
-  view.follow('/v1/changes', query, (...answer) => { told(...answer); view.data = log; });
-  const aging = setInterval(view.redraw, 10_000);
-  view.signal.addEventListener('abort', () => clearInterval(aging));
+  follow(view, '/v1/changes', query, (...answer) => { told(...answer); view.data = log; });
 }
 
 // The oldest index is read again, because only some of its changes may be here.

@@ -1,13 +1,17 @@
 // The busiest clients of a datacenter, their rate limits, and what stores the most.
 
 import { h } from './view.js';
-import { access, explain, get, poll } from './api.js';
-import { moment, number, size } from './format.js';
-import { command, heading, link_to, not_yet, notice, quiet, shown, tabs, url } from './parts.js';
+import { access, explain, get } from './api.js';
+import { clock, moment, number, size } from './format.js';
+import { poll, poll_part } from './live.js';
+import {
+  button, command, heading, link_to, not_yet, notice, quiet, row, shown, tabs, url,
+} from './parts.js';
 import { may } from './permissions.js';
 import { table } from './table.js';
 
 const POLL_MS = 5_000;
+const STORED_MS = 600_000; // a server visits every key for it
 
 const seconds = nanoseconds => `${(nanoseconds / 1e9).toFixed(3)} s`;
 
@@ -31,21 +35,16 @@ export const cluster_tabs = view => tabs('Cluster', [
     && [url('cluster', 'clients'), 'Busiest clients', view.name === 'clients']].filter(Boolean));
 
 function open(view) {
-  const read = async (path, query) => {
-    const body = await get(path, query, view.signal);
+  const read = async (path, query, signal) => {
+    const body = await get(path, query, signal);
     access.filtered ||= body.FilteredByACLs;
     return body;
   };
-  view.refresh = poll(view, POLL_MS, async () => {
-    view.data = await read('/v1/operator/clients', { sort: sort_of(view) });
-    view.error = null;
-    view.live = 'live';
+  view.refresh = poll(view, POLL_MS, async signal => {
+    view.data = await read('/v1/operator/clients', { sort: sort_of(view) }, signal);
   });
-  // Read only once, because a server visits every key for it.
-  read('/v1/operator/clients/storage', {}).catch(error => ({ error })).then(stored => {
-    view.stored = stored;
-    view.redraw();
-  });
+  view.refresh_stored = poll_part(view, 'stored', STORED_MS,
+    signal => read('/v1/operator/clients/storage', {}, signal));
 }
 
 function subject({ AccessorID, Description, User, Host, Node }) {
@@ -77,17 +76,19 @@ const limit_section = view => section(view, 'rate-limits', 'Rate limits', [
 ], view.data.Limits, limit => limit.Kind + limit.Name);
 
 function stored_sections(view) {
-  const { Prefixes, Services, error } = view.stored || {};
+  const { is: { Prefixes, Services } = {}, error, at } = view.stored || {};
   if (error) return notice('care', 'Failed to list the stored data', explain(error).text);
-  const columns = (title, counted, at) => [
-    { title, class: 'name', cell: ({ Name }) => Name ? link_to(at, Name) : '(top level)' },
+  const columns = (title, counted, page) => [
+    { title, class: 'name', cell: ({ Name }) => Name ? link_to(page, Name) : '(top level)' },
     { title: counted, class: 'number', cell: group => number(group.Count) },
     { title: 'Size', class: 'number', cell: group => size(group.Bytes) }];
   return view.stored && [
     section(view, 'large-prefixes', 'Largest key prefixes', columns('Prefix', 'Keys', 'kv'),
       Prefixes, group => group.Name),
     section(view, 'large-services', 'Largest services', columns('Service', 'Instances', 'services'),
-      Services, group => group.Name)];
+      Services, group => group.Name),
+    row(button('Refresh', view.refresh_stored),
+      h('span', { class: 'quiet' }, `The stored data is as of ${clock(at)}.`))];
 }
 
 const sort_menu = view => h('label', null, 'Sort by ', h('select', {

@@ -2,29 +2,24 @@
 // metrics.
 
 import { h } from './view.js';
-import {
-  explain, get, is_missing, is_unavailable, pause, place, quorum,
-} from './api.js';
+import { explain, get, is_missing, is_unavailable, place, quorum } from './api.js';
 import { cluster_tabs } from './clients.js';
 import { backup_section, host_section, leader_changes } from './cluster_records.js';
-import { coordinates, matrix } from './coordinates.js';
-import { clock, count, number } from './format.js';
+import { coordinates, COORDINATES_MS, matrix } from './coordinates.js';
+import { count, number } from './format.js';
+import { poll, poll_part, POLL_MS, refresh } from './live.js';
 import { members_table } from './members.js';
-import { busy_shares, has_loops, metrics_section } from './metrics.js';
-import {
-  button, facts, heading, link, link_to, not_yet, quiet, row, shown, status, url,
-} from './parts.js';
-import { follow_servers, recovery_section, server_table } from './servers.js';
+import { busy_shares, metrics_section } from './metrics.js';
+import { facts, heading, link, link_to, not_yet, quiet, shown, status, url } from './parts.js';
+import { follow_servers, recovery_section, server_table, with_server_states } from './servers.js';
 import { table } from './table.js';
 
-const ILL_APART_MS = 2_000;
-const MEASURED_MS = 1_000;
+const BACKUP_LIST_MS = 300_000; // it waits for every server, and may list a bucket
 
 // Requested one by one: if one fails (no rights, no leader yet), the others are
 // still shown. The last three are of this agent, so they say nothing of another
 // datacenter.
 const PATHS = {
-  leader: '/v1/status/leader',
   raft: '/v1/operator/raft/configuration',
   health: '/v1/operator/autopilot/health',
   autopilot: '/v1/operator/autopilot/configuration',
@@ -36,19 +31,17 @@ const PATHS = {
   metrics: '/v1/agent/metrics',
 };
 
-// Returns { is: the answer }, or { text: why there is none, may_come: whether
-// to ask again }.
+// Returns { is: the answer, at }, or { text: why there is none }.
 async function part(path, signal, query = {}) {
   try {
-    return { is: await get(path, query, signal), at: performance.now() };
+    return { is: await get(path, query, signal), at: Date.now() };
   } catch (error) {
     if (signal.aborted) throw error;
     // An unhealthy cluster answers 429, with the whole answer as its body.
     if (error.status === 429 && error.message.startsWith('{'))
       return { is: JSON.parse(error.message) };
     const gone = is_unavailable(error) || is_missing(error);
-    return { text: gone ? 'Not available on this agent.' : explain(error).text,
-             may_come: !gone && !(error.status < 500) };
+    return { text: gone ? 'Not available on this agent.' : explain(error).text };
   }
 }
 
@@ -67,77 +60,32 @@ const QUERIES = { leaders: { kind: 'leader', last: 10 } };
 
 function one_part(view, name, signal) {
   if (!view.leader && NEED_LEADER.includes(name))
-    return { text: 'Not available without a leader.', may_come: true };
+    return { text: 'Not available without a leader.' };
   if (place.datacenter === place.own || !/^.v1.agent/.test(PATHS[name]))
     return part(PATHS[name], signal, QUERIES[name]);
   return name === 'members' ? remote_servers(signal) : UNKNOWN();
 }
 
-// Not a part of each refresh, because it waits for every server, and may list a bucket.
-const list_backups = view => part('/v1/snapshot/list', view.signal).then(files => {
-  view.backup_files = files;
-  view.redraw();
-}, () => {});
-
-async function refresh(view, signal) {
-  await Promise.all([place.learnt, view.leader_read]);
-  const number = ++view.refreshes;
-  const names = Object.keys(PATHS);
-  const told = await Promise.all(names.map(name => one_part(view, name, signal)));
-  const data = Object.fromEntries(names.map((name, i) => [name, told[i]]));
-  data.places = await coordinates(signal).catch(() => null);
-  if (number < view.data?.number) return; // a read that waited for a lost leader
-  data.number = number;
-  data.at = Date.now();
-  data.busy = busy_shares(view.data?.metrics, data.metrics);
-  view.data = data;
-  view.redraw();
-}
-
-const is_ill = data => !data.leader.is || data.health.is?.Healthy === false
-  || Object.keys(PATHS).some(name => data[name].may_come);
-
-// Elections and autopilot's health have no index to wait for.
-async function poll_until_healthy(view, signal) {
-  while (is_ill(view.data) && !signal.aborted) {
-    await pause(ILL_APART_MS, signal);
-    if (!signal.aborted) await refresh(view, signal);
-  }
-}
-
-// The page reloads its data when a member fails, recovers, joins or leaves.
+// Nothing here has an index to wait for: neither gossip nor Raft's progress is in the log.
 function open(view) {
-  list_backups(view);
-  view.refreshes ||= 0;
-  // A server whose node the token may not read wakes no blocking query.
-  const refresh_servers = follow_servers(view, () => refresh(view, view.signal).catch(() => {}));
-  view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
-  const members = { filter: 'CheckID == serfHealth and ServiceID == ""' };
-  view.follow('/v1/health/state/critical', members, async (checks, index, signal) => {
-    const known = JSON.stringify(checks);
-    if (known === view.known) return;
-    await refresh(view, signal);
-    // Busy shares need two measurements.
-    if (has_loops(view.data.metrics) && !view.data.busy.length) {
-      await pause(MEASURED_MS, signal);
-      if (!signal.aborted) await refresh(view, signal);
-    }
-    await poll_until_healthy(view, signal);
-    view.known = known;
+  const parts = {};
+  for (const name of Object.keys(PATHS))
+    poll(view, POLL_MS, async signal => {
+      await Promise.all([place.learnt, view.leader_read]);
+      const next = await one_part(view, name, signal);
+      signal.throwIfAborted();
+      if (name === 'metrics') view.busy = busy_shares(parts.metrics, next);
+      if (name === 'backups' && parts.backups?.is?.Last?.Time !== next.is?.Last?.Time)
+        view.refresh_backups();
+      parts[name] = next;
+      if (Object.keys(PATHS).every(each => parts[each])) view.data = parts;
+    });
+  view.refresh_backups = poll(view, BACKUP_LIST_MS, async signal => {
+    view.backup_files = await part('/v1/snapshot/list', signal);
   });
-  view.follow('/v1/catalog/nodes', {}, async (_, index, signal) => {
-    if (view.nodes_index && view.nodes_index !== index) {
-      await refresh(view, signal);
-      await poll_until_healthy(view, signal);
-    }
-    view.nodes_index = index;
-  });
-  view.on_leader = () => {
-    view.on_first_leader();
-    refresh_servers();
-    if (view.leader && view.backup_files?.may_come) list_backups(view);
-    if (view.data || !view.leader) refresh(view, view.signal).catch(() => {});
-  };
+  poll_part(view, 'places', COORDINATES_MS, coordinates);
+  follow_servers(view);
+  view.on_leader = () => view.data && refresh(view);
 }
 
 // -- Raft
@@ -201,34 +149,27 @@ function autopilot_section({ health, autopilot }) {
 }
 
 function members_section(view) {
-  const { members, places } = view.data;
+  const { members } = view.data, places = view.places?.is;
   const is_here = place.datacenter === place.own;
   const title = members.is?.length ? count(members.is.length, is_here ? 'member' : 'server')
     : 'Members';
   return h('section', { key: 'members' }, h('h2', null, title),
     !is_here && quiet('For a remote datacenter, only the servers are listed. ',
       link(url('nodes'), 'All nodes')),
-    members.is?.length ? members_table(view, members.is, places)
+    members.is?.length ? members_table(view, with_server_states(view, members.is), places)
       : quiet(members.text || 'This token cannot read any member.'),
-    h('h3', null, 'Round-trip times'), matrix(places));
+    h('h3', null, 'Round-trip times'), view.places && matrix(places));
 }
 
 function draw(view) {
   const waiting = not_yet(view);
   if (waiting)
     return [heading(view, 'Cluster'), cluster_tabs(view), recovery_section(view), waiting];
-  const again = () => refresh(view, view.signal).catch(error => {
-    view.error = error;
-    view.redraw();
-  });
   return [
     heading(view, 'Cluster'), cluster_tabs(view), recovery_section(view),
-    row(h('span', { class: 'quiet' },
-      `Members and the leader update live; other values are as of ${clock(view.data.at)}.`),
-      button('Refresh', () => { again(); list_backups(view); })),
     raft_section(view), autopilot_section(view.data), backup_section(view), host_section(view),
     members_section(view),
-    metrics_section(view, view.data.metrics, view.data.busy)];
+    metrics_section(view, view.data.metrics, view.busy)];
 }
 
 export const cluster = { title: 'Cluster', open, draw };

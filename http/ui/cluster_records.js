@@ -1,10 +1,13 @@
 // Sections of the cluster page: leader changes, enrolled hosts and backups.
 
 import { h } from './view.js';
-import { by, count, duration, moment, size } from './format.js';
-import { member_state } from './members.js';
-import { command, facts, link, link_to, notice, quiet, shown, status, url } from './parts.js';
+import { by, clock, count, duration, moment, size } from './format.js';
+import { state_sign } from './members.js';
+import {
+  button, command, facts, link, link_to, notice, quiet, row, shown, url,
+} from './parts.js';
 import { may } from './permissions.js';
+import { with_server_states } from './servers.js';
 import { short_table, table } from './table.js';
 
 const BACKUPS_MAX = 10;
@@ -26,13 +29,11 @@ export function leader_changes(view) {
       : 'Leader changes require operator:read.'))];
 }
 
-const STATE_SIGNS = { alive: 'passing', failed: 'critical', leaving: 'warning' };
-
 const host_columns = [
   { title: 'Host', class: 'name', sort: host => host.Node,
     cell: host => host.state === 'alive' ? link_to('nodes', host.Node) : shown(host.Node) },
   { title: 'State', sort: host => host.state,
-    cell: host => status(STATE_SIGNS[host.state], host.state) },
+    cell: host => state_sign(host.state) },
   { title: 'Role', sort: host => host.Role, cell: host => host.Role },
   { title: 'Keys', class: 'second', sort: host => host.keys, cell: host => host.keys },
   { title: 'Enrolled', class: 'second', sort: host => host.EnrolledAt,
@@ -40,7 +41,8 @@ const host_columns = [
 ];
 
 function host_table(view, { Hosts, Generation }) {
-  const states = new Map(view.data.members.is?.map(member => [member.Name, member_state(member)]));
+  const states = new Map(with_server_states(view, view.data.members.is || [])
+    .map(member => [member.Name, member.state]));
   const hosts = Hosts.map(host => ({ ...host,
     state: host.Revoked ? 'revoked' : states.get(host.Node) || 'unknown',
     keys: host.Revoked ? '–' : host.Generation < Generation ? 'pending' : 'current' }));
@@ -69,7 +71,7 @@ const backup_columns = [
 ];
 
 function backup_list(view) {
-  const { is: list, text } = view.backup_files || { text: 'Listing the backups' };
+  const { is: list, text, at } = view.backup_files || { text: 'Listing the backups' };
   if (!list) return quiet(text);
   const newest = [...list.Backups].sort(by(backup => backup.Name)).reverse().slice(0, BACKUPS_MAX);
   return [
@@ -77,6 +79,8 @@ function backup_list(view) {
       `Failed to list the backups of server ${failure.Server}`, shown(failure.Error))),
     newest.length > 0 && table(view, 'backups', 'Backups, newest first', backup_columns, newest,
       backup => `${backup.Servers} ${backup.Location}`),
+    row(button('Refresh', view.refresh_backups),
+      h('span', { class: 'quiet' }, `The list is as of ${clock(at)}.`)),
     list.Backups.length > BACKUPS_MAX && quiet(`To list all ${
       count(list.Backups.length, 'backup')}, run `, command('praetor snapshot list'))];
 }

@@ -6,6 +6,7 @@ import { difference_list, differing } from './differences.js';
 import { key_crumbs } from './folder.js';
 import { count } from './format.js';
 import { is_folder, read_at } from './kv.js';
+import { poll, POLL_MS } from './live.js';
 import { field, form, heading, none, not_yet, notice, row, url } from './parts.js';
 
 const sides_of = ({ name, query }) => [
@@ -13,23 +14,17 @@ const sides_of = ({ name, query }) => [
   { name: query.get('compare'), dc: query.get('other-dc') || place.datacenter,
     at: query.get('other-at') || null }];
 
-async function open(view) {
-  view.live = 'once';
+const open = view => poll(view, POLL_MS, async signal => {
   await place.learnt;
   const is_tree = is_folder(view);
-  try {
-    const both = await Promise.all(sides_of(view).map(async ({ name, dc, at }) => {
-      const whole = is_tree ? name.replace(/[^/]$/, '$&/') : name;
-      const entries = await read_at(whole, is_tree, { dc, at }, view.signal);
-      return new Map(entries.map(one => [one.Key.slice(whole.length) || view.name, one]));
-    }));
-    view.data = { list: differing(...both),
-                  total: new Set(both.flatMap(one => [...one.keys()])).size };
-  } catch (error) {
-    if (!view.signal.aborted) view.error = error;
-  }
-  view.redraw();
-}
+  const both = await Promise.all(sides_of(view).map(async ({ name, dc, at }) => {
+    const whole = is_tree ? name.replace(/[^/]$/, '$&/') : name;
+    const entries = await read_at(whole, is_tree, { dc: dc.toLowerCase(), at }, signal);
+    return new Map(entries.map(one => [one.Key.slice(whole.length) || view.name, one]));
+  }));
+  view.data = { list: differing(...both),
+    total: new Set(both.flatMap(one => [...one.keys()])).size };
+});
 
 function chooser(view) {
   const [first, second] = sides_of(view);

@@ -1,31 +1,30 @@
 // Configuration entries: the list of all kinds, and the page of one entry.
 
 import { h } from './view.js';
-import { access, get, is_denial, poll } from './api.js';
+import { access, get, is_denial } from './api.js';
 import { filter_select, passes } from './filters.js';
+import { poll } from './live.js';
 import { crumbs, filter_box, heading, link, matches, none, not_yet, notice, url } from './parts.js';
-import { draw_record, open_record } from './record.js';
+import { draw_record, is_dirty, open_record } from './record.js';
 import { config_entries, ENTRIES, new_record_link } from './records.js';
 import { table } from './table.js';
 
 // A browser has too few connections for a blocking query on each kind.
-const POLL_MS = 30_000;
+const POLL_MS = 3_000;
 
 // The entry's kind and name, '' for a new one, null for the list.
 const id_of = view => view.query.has('new') ? '' : view.name || null;
 
-const read_kind = (view, kind) => get(`/v1/config/${kind}`, {}, view.signal).catch(error => {
+const read_kind = (kind, signal) => get(`/v1/config/${kind}`, {}, signal).catch(error => {
   if (!is_denial(error)) throw error;
   access.filtered = true;
 });
 
 function open(view) {
   if (id_of(view) !== null) return open_record(view, config_entries, id_of(view));
-  view.live = 'once';
-  poll(view, POLL_MS, async () => {
-    const lists = await Promise.all(Object.keys(ENTRIES).map(kind => read_kind(view, kind)));
+  poll(view, POLL_MS, async signal => {
+    const lists = await Promise.all(Object.keys(ENTRIES).map(kind => read_kind(kind, signal)));
     view.data = lists.flatMap(list => list || []);
-    view.error = null;
   });
 }
 
@@ -52,4 +51,4 @@ function draw_entry(view) {
 const draw = view => id_of(view) !== null ? draw_entry(view)
   : [heading(view, config_entries.title), not_yet(view) || draw_list(view)];
 
-export const config = { title: config_entries.title, open, draw };
+export const config = { title: config_entries.title, open, draw, is_dirty };

@@ -13,6 +13,8 @@ export function round_trip(a, b) {
   return adjusted > 0 ? adjusted : away;
 }
 
+export const COORDINATES_MS = 10_000; // agents update them no more often
+
 // Coordinates by node; null if the agent keeps none.
 export async function coordinates(signal) {
   try {

@@ -1,22 +1,19 @@
 // User events: those that the agent remembers, and a form to fire one.
 
 import { h } from './view.js';
-import { explain, path_of, place, put } from './api.js';
+import { act } from './actions.js';
+import { path_of, place, put } from './api.js';
 import { bytes_of_base64, text_of_bytes } from './format.js';
-import { form, notice, quiet, row, shown } from './parts.js';
+import { form, not_yet, notice, quiet, row, shown } from './parts.js';
 import { may_write_any } from './permissions.js';
 import { table } from './table.js';
 
-async function fire(view, of) {
-  const { name, payload } = of.elements;
-  try {
-    await put(path_of('event', 'fire', name.value), {}, payload.value);
-    of.reset();
-    view.say('Event fired.');
-  } catch (error) {
-    view.say(explain(error).text);
-  }
-}
+const fire = (view, { elements: { name, payload } }) => act(view, async () => {
+  const sent = [name.value, payload.value];
+  await put(path_of('event', 'fire', name.value), {}, payload.value);
+  if (name.value === sent[0] && payload.value === sent[1]) name.value = payload.value = '';
+  return 'Event fired.';
+});
 
 const payload_of = one => text_of_bytes(bytes_of_base64(one.Payload || '')) ?? one.Payload;
 
@@ -43,7 +40,7 @@ export const events_tab = view => [
     h('button', { type: 'submit' }, 'Fire'))),
   place.datacenter !== place.own
     ? quiet(`An agent stores only the events of its own datacenter (“${place.own}”).`)
-    : view.data.length
+    : not_yet(view) || (view.data.length
       ? table(view, 'events', 'Events', columns, [...view.data].reverse(), one => one.ID)
       : notice('quiet', 'No events yet',
-          'An agent stores the last 256 events, and lists those that the token can read.')];
+          'An agent stores the last 256 events, and lists those that the token can read.'))];

@@ -2,20 +2,22 @@
 
 import { h } from './view.js';
 import { explain, get } from './api.js';
+import { poll_part, POLL_MS } from './live.js';
 import { form, link, row, shown, url } from './parts.js';
 import { allowed } from './records.js';
 
 const RESOURCES = ['key', 'service', 'node', 'session', 'query', 'event', 'agent', 'intention',
   'operator', 'acl', 'keyring', 'mesh', 'peering'];
 
-async function test_access(view, { Resource, Access, Segment }) {
-  try {
-    view.decision = await get('/v1/acl/explain', { accessor: view.base.AccessorID,
-      resource: Resource.value, access: Access.value, name: Segment.value });
-  } catch (error) {
-    view.decision = { Reason: explain(error).text };
-  }
-  view.redraw();
+// The answer follows the token's rules.
+export function follow_access_test(view, accessor) {
+  view.refresh_test = poll_part(view, 'decision', POLL_MS, async signal =>
+    view.question && get('/v1/acl/explain', { accessor, ...view.question }, signal));
+}
+
+function test_access(view, { Resource, Access, Segment }) {
+  view.question = { resource: Resource.value, access: Access.value, name: Segment.value };
+  view.refresh_test();
 }
 
 const choice = (name, list) => h('select', { name, 'aria-label': name },
@@ -45,4 +47,6 @@ export const access_test = view => h('section', { key: 'question' },
     row(choice('Access', ['read', 'write', 'list']), choice('Resource', RESOURCES),
       h('input', { name: 'Segment', class: 'find', 'aria-label': 'Name', placeholder: 'Name' }),
       h('button', { type: 'submit' }, 'Test'))),
-  h('div', { role: 'status', class: 'rules' }, view.decision && describe(view.decision)));
+  h('div', { role: 'status', class: 'rules' }, 
+    view.decision?.error ? explain(view.decision.error).text
+      : view.decision?.is && describe(view.decision.is)));

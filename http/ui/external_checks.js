@@ -1,7 +1,8 @@
 // Which agents run the checks of an external node, or why none does.
 
 import { h } from './view.js';
-import { get, poll } from './api.js';
+import { get } from './api.js';
+import { poll_part } from './live.js';
 import { link_to, quiet, shown } from './parts.js';
 import { table } from './table.js';
 
@@ -11,11 +12,8 @@ const is_external = node => node?.Meta?.['external-node'] === 'true';
 
 export function follow_external_checks(view) {
   if (!is_external(view.data) || view.refresh_external) return;
-  view.refresh_external = poll(view, POLL_MS, async () => {
-    const query = { node: view.data?.Node ?? view.name };
-    view.external = await get('/v1/operator/external-checks', query, view.signal)
-      .catch(error => ({ error }));
-  });
+  view.refresh_external = poll_part(view, 'external', POLL_MS, signal =>
+    get('/v1/operator/external-checks', { node: view.data?.Node ?? view.name }, signal));
 }
 
 const COLUMNS = [
@@ -25,7 +23,7 @@ const COLUMNS = [
 ];
 
 function details(view) {
-  const { error, Checks, Truncated, FilteredByACLs } = view.external;
+  const { error, is: { Checks, Truncated, FilteredByACLs } = {} } = view.external;
   if (error) return quiet(error.status === 403
     ? 'Listing the agents that run them requires operator:read.'
     : ['Failed to list the agents that run them: ', shown(error.message)]);

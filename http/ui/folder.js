@@ -1,21 +1,24 @@
 // One level of the tree of keys.
 
 import { h } from './view.js';
-import { explain, fits_a_path, is_partial } from './api.js';
-import { bytes_of_text, count } from './format.js';
+import { act, ask_first, ask_for_input } from './actions.js';
+import { fits_a_path, is_partial, Mistake } from './api.js';
+import { base64_of_bytes, bytes_of_text, count } from './format.js';
 import {
-  button, crumbs, dialog, field, filter_box, form, heading, link, matches, none, not_yet, notice,
-  row, shown, submit_row, url,
+  button, crumbs, field, filter_box, form, heading, link, matches, name_list, none, not_yet, notice,
+  row, settle, shown, submit_row, url,
 } from './parts.js';
 import { may, may_write_any } from './permissions.js';
 import { history_links } from './history.js';
-import { delete_below, keys_below, kv_path, write_key } from './kv.js';
+import { history_warning, no_undo, read_history_state, undo_of_deletion } from './key_revert.js';
+import { delete_below, keys_below, kv_path, read_at, write_step } from './kv.js';
+import { follow } from './live.js';
 import { table } from './table.js';
 import { ask_to_export, ask_to_import } from './transfer.js';
 import { language_of, value_editor } from './syntax.js';
 import { may_save } from './value.js';
 
-const PREVIEW_MAX = 100; // keys listed before they are deleted
+const EXAMINED_MAX = 50_000; // keys whose locks and sizes are read before they are deleted
 
 // Breadcrumbs: a link for every part of a key.
 export function key_crumbs(key) {
@@ -43,7 +46,7 @@ function open(view) {
   const prefix = view.name;
   const plain = fits_a_path(prefix);
   const query = plain ? { keys: '', separator: '/' } : { keys: '' };
-  view.follow(kv_path(plain ? prefix : ''), query, async (found, index, signal) => {
+  follow(view, kv_path(plain ? prefix : ''), query, async (found, signal) => {
     // By levels, agents leave out a folder in which the token may read only
     // some keys.
     const keys = plain && is_partial() ? await keys_below(prefix, signal) : found || [];
@@ -65,73 +68,59 @@ const columns = prefix => [
 // -- creating
 
 function ask_for_key(view) {
-  const close = () => view.ask_user(null);
-  const state = { error: null, key: '', text: '' };
-  const create = async of => {
-    const key = view.name + of.elements.key.value;
-    const flags = of.elements.flags.value || '0';
-    const text = of.elements.value.value;
-    if (!may_save(key, null, text, state.language)) return;
-    try {
-      if (await write_key(key, bytes_of_text(text), flags, 0)) {
-        close();
-        return view.go(url('kv', key));
-      }
-      state.error = 'A key with this name already exists. Nothing was changed.';
-    } catch (error) {
-      state.error = explain(error).text;
-    }
-    view.redraw();
-  };
-  view.ask_user(() => dialog('New key', close, form(create,
+  const state = { key: '', text: '' };
+  ask_for_input(view, 'New key', close => [
     field(view.name ? `Key name, under ${view.name}` : 'Key', { name: 'key', required: true,
       oninput: event => { state.key = event.target.value; view.redraw(); } },
-      'A name that ends in / creates a folder.'),
+    'A name that ends in / creates a folder.'),
     value_editor(view, state, language_of(state.key, state.text)),
     field('Flags', { name: 'flags', inputmode: 'numeric', pattern: '[0-9]*' },
       'An unsigned integer for your application’s use.'),
-    state.error && notice('bad', 'Failed to create the key', state.error),
-    submit_row('Create', close))));
+    submit_row('Create', close)], async of => {
+    const Key = view.name + state.key;
+    if (!may_save(Key, null, state.text, state.language)) return null;
+    if (!await write_step({ after: { Key, Value: base64_of_bytes(bytes_of_text(state.text)),
+                                     Flags: of.elements.flags.value || '0' } }))
+      throw new Mistake('A key with this name already exists.');
+    settle(of);
+    view.go(url('kv', Key));
+    return `Created ${Key}.`;
+  });
 }
 
 // -- deleting all keys below, after they were shown
 
-async function ask_to_delete(view) {
-  const close = () => view.ask_user(null);
-  const state = { keys: null, error: null, changed: false };
-  const look = async () => {
-    const keys = await keys_below(view.name, view.signal);
-    state.changed = state.keys !== null && keys.join('\n') !== state.keys.join('\n');
-    state.keys = keys;
-    view.redraw();
-  };
-  const remove = async () => {
-    try {
-      await look();
-      if (state.changed) return;
-      await delete_below(view.name);
-      view.say(`${count(state.keys.length, 'key')} deleted.`);
-      view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
-    } catch (error) {
-      state.error = explain(error).text;
-      view.redraw();
-    }
-  };
-  const question = view.name ? `Delete all keys under “${view.name}”?` : 'Delete all keys?';
-  view.ask_user(() => dialog(question, close,
-    state.changed && notice('care', 'The keys have changed',
-      'Review the list again before you delete.'),
-    state.error && notice('bad', 'Failed to delete the keys', state.error),
-    state.keys ? [h('p', null, count(state.keys.length, 'key'), ' will be deleted:'),
-      h('ul', { class: 'preview', tabindex: '0', 'aria-label': 'Keys to delete' },
-        state.keys.slice(0, PREVIEW_MAX).map(key => h('li', { key }, shown(key))),
-        state.keys.length > PREVIEW_MAX
-          && h('li', null, `and ${count(state.keys.length - PREVIEW_MAX, 'more key')}`))]
-      : h('p', null, 'Loading the keys'),
-    row(button(state.keys ? `Delete ${count(state.keys.length, 'key')}` : 'Delete', remove,
-        { class: 'danger', disabled: !state.keys?.length }), button('Cancel', close))));
-  await look().catch(error => { state.error = explain(error).text; view.redraw(); });
+async function examine(prefix) {
+  const history = await read_history_state(prefix);
+  const keys = await keys_below(prefix);
+  const entries = keys.length <= EXAMINED_MAX && await read_at(prefix, true);
+  const locked = (entries || []).filter(entry => entry.Session).map(entry => entry.Key);
+  return { history, keys, entries, locked };
 }
+
+const names_in = ({ keys, locked }) => JSON.stringify([keys, locked]);
+
+function confirm_deletion(view, shown_state, is_again) {
+  const { history, keys, entries, locked } = shown_state;
+  ask_first(view, view.name ? `Delete all keys under “${view.name}”?` : 'Delete all keys?', [
+    h('p', null, count(keys.length, 'key'), ' will be deleted:'), name_list('Keys to delete', keys),
+    is_again && notice('care', 'The keys have changed', 'Review the list again before you delete.'),
+    locked.length > 0 && notice('care', 'These keys are locked', name_list('Locked keys', locked)),
+    entries ? history_warning(history, entries) : no_undo('There are too many keys for this page '
+      + 'to look for locks, or to restore them. Export them first.')],
+  keys.length > 0 && `Delete ${count(keys.length, 'key')}`, async () => {
+    const now = await examine(view.name);
+    if (names_in(now) !== names_in(shown_state)) return confirm_deletion(view, now, true);
+    await delete_below(view.name);
+    view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
+    return { text: `${count(keys.length, 'key')} deleted.`,
+      undo: now.entries && !history_warning(now.history, now.entries)
+        && undo_of_deletion(view.name, now.entries, now.history) };
+  });
+}
+
+const ask_to_delete = view =>
+  act(view, async () => confirm_deletion(view, await examine(view.name), false));
 
 // The search field, which is also above the results.
 export const search_form = (view, props, ...more) => form(

@@ -4,9 +4,11 @@ import { h } from './view.js';
 import { explain, get } from './api.js';
 import { form_fields } from './entry_forms.js';
 import { by, moment } from './format.js';
+import { poll_part } from './live.js';
 import { field, quiet, shown } from './parts.js';
 
 const SEARCH_FROM = 8; // choices
+const CHOICES_MS = 3_000;
 
 export const variables_of = template =>
   template?.Schema ? JSON.parse(template.Schema).required : [];
@@ -24,7 +26,7 @@ const identities = view => [
     ['ServiceName', 'Service'], ['Datacenters', 'Datacenters (default: all)', 'words']] }],
   ['NodeIdentities', 'Node identity', { list: [
     ['NodeName', 'Node'], ['Datacenter', 'Datacenter']] }],
-  ['TemplatedPolicies', 'Templated policy', { list: template_fields(view.templates || {}) }]];
+  ['TemplatedPolicies', 'Templated policy', { list: template_fields(view.templates?.is || {}) }]];
 
 // Everything that gives a token or a role its permissions, as short texts.
 export const grants_of = record => [
@@ -35,41 +37,40 @@ export const grants_of = record => [
     [TemplateName, Object.values(TemplateVariables || {}).join(', ')].filter(Boolean).join(': ')),
 ].flatMap(texts => texts || []);
 
-export function read_choices(view, kind) {
-  view.choices = {};
-  get('/v1/acl/templated-policies', {}, view.signal).catch(() => ({}))
-    .then(templates => { view.templates = templates; view.redraw(); });
+export function follow_choices(view, kind) {
+  const read = path => signal => get(path, {}, signal);
+  poll_part(view, 'templates', CHOICES_MS, read('/v1/acl/templated-policies'));
   for (const name of kind.links)
-    get(`/v1/acl/${name.toLowerCase()}`, {}, view.signal)
-      .then(list => ({ list: list || [] }), error => ({ error }))
-      .then(choices => { view.choices[name] = choices; view.redraw(); });
+    poll_part(view, name, CHOICES_MS, read(`/v1/acl/${name.toLowerCase()}`));
 }
 
 // The saved links come first, so that they are visible in a long list.
 function picker(view, name, edited) {
-  const choices = view.choices[name] || {};
+  const { input } = view, { is: all, error } = view[name] || {};
+  const searches = input.searches ||= {};
   const has = (record, id) => Boolean(record[name]?.some(({ ID }) => ID === id));
   const set = ({ ID }, is_on) => {
-    const others = (view.draft[name] || []).filter(other => other.ID !== ID);
-    view.draft[name] = is_on ? [...others, { ID }] : others;
+    const others = (input.draft[name] || []).filter(other => other.ID !== ID);
+    input.draft[name] = is_on ? [...others, { ID }] : others;
     edited();
   };
-  const list = choices.list?.filter(({ ID, Name }) =>
-    has(view.draft, ID) || Name.toLowerCase().includes(choices.search || ''))
-    .sort(by(({ ID, Name }) => `${+!has(view.base, ID)} ${Name}`));
+  const list = all?.filter(({ ID, Name }) =>
+    has(input.draft, ID) || Name.toLowerCase().includes(searches[name] || ''))
+    .sort(by(({ ID, Name }) => `${+!has(input.base, ID)} ${Name}`));
   return h('fieldset', { key: name }, h('legend', null, name),
-    choices.list?.length >= SEARCH_FROM && h('input', { type: 'search', placeholder: 'Search',
+    all?.length >= SEARCH_FROM && h('input', { type: 'search', placeholder: 'Search',
+      initial: searches[name] || '',
       'aria-label': `Search ${name.toLowerCase()}`,
       onkeydown: event => { if (event.key === 'Enter') event.preventDefault(); },
-      oninput: event => { choices.search = event.target.value.toLowerCase(); view.redraw(); } }),
+      oninput: event => { searches[name] = event.target.value.toLowerCase(); view.redraw(); } }),
     list?.length ? h('div', { class: 'picker' }, list.map(choice =>
       h('label', { class: 'choice', key: choice.ID },
         h('input', { type: 'checkbox', name, value: choice.Name,
-          checked: has(view.draft, choice.ID),
+          checked: has(input.draft, choice.ID),
           onchange: event => set(choice, event.target.checked) }),
         h('span', null, shown(choice.Name), ' ',
           h('small', null, shown(choice.Description || ''))))))
-      : quiet(choices.error ? explain(choices.error).text : list ? 'None found.' : 'Loading'));
+      : quiet(error ? explain(error).text : list ? 'None found.' : 'Loading'));
 }
 
 // A clone expires with its original, unless it gets a lifetime of its own.
@@ -83,13 +84,14 @@ const expiry_field = ({ draft, base }, edited) => field('Expires after', {
   } }, 'A duration such as 30m or 8h. It cannot be changed later.');
 
 export function grant_editor(view, kind, is_new, edited) {
-  const draft = view.draft ||= structuredClone(view.base);
+  const { draft, layout } = view.input;
   return [
     kind.fields.map(({ name, required }) => field(name, { name, required,
-      initial: draft[name] || '', oninput: event => { draft[name] = event.target.value; } })),
+      initial: draft[name] || '',
+      oninput: event => { draft[name] = event.target.value; edited(); } })),
     h('div', { class: 'sides', key: 'links' }, kind.links.map(name => picker(view, name, edited))),
-    h('div', { key: `identities ${view.layout}`, class: 'identities' },
+    h('div', { key: `identities ${layout}`, class: 'identities' },
       form_fields(draft, identities(view), edited)),
-    is_new && kind.at === 'tokens' && [expiry_field(view, edited),
+    is_new && kind.at === 'tokens' && [expiry_field(view.input, edited),
       form_fields(draft, [['Local', 'Only in this datacenter', 'flag']], edited)]];
 }

@@ -19,10 +19,16 @@ export async function read_identity({ signal, redraw }) {
   try {
     known = { secret, record: await get('/v1/acl/token/self', {}, signal) };
   } catch (error) {
-    if (is_token_not_found(error)) known = { secret, is_invalid: true };
+    if (is_token_not_found(error)) known = { ...identity(), secret, is_invalid: true };
   }
   redraw();
 }
+
+export const own_accessor = () => identity().record?.AccessorID;
+
+// The agent may be unable to say so, as in an outage.
+export const has_expired = () =>
+  Date.parse(identity().record?.ExpirationTime) <= Date.now() + place.clock_ahead_ms;
 
 const user_name = () => identity().record?.User || signed_in_user()?.name;
 
@@ -33,7 +39,7 @@ function token_name() {
 
 export function identity_label() {
   if (!token.get()) return sign_on.methods.length ? 'Sign in' : 'Token';
-  if (identity().is_invalid) return 'Invalid token';
+  if (identity().is_invalid || has_expired()) return 'Invalid token';
   return user_name()?.split(/[ @]/)[0] || token_name() || 'Token set';
 }
 

@@ -40,7 +40,8 @@ function details(view, instance) {
       chips(Service.Tags),
       answer('Returned by DNS', dns_verdict(view.dns, instance, returned.dns)),
       answer('Returned by ?passing', returned.passing),
-      row(order_buttons(view, Node.Node, Checks, Service))),
+      row(order_buttons(view, Node.Node, Checks,
+        { service: Service, sidecars: sidecars.map(proxy => proxy.Service) }))),
     check_list(instance.all_checks, view.witness));
 }
 

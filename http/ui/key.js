@@ -2,108 +2,121 @@
 // user has not seen.
 
 import { h } from './view.js';
-import { explain, fits_a_path, get, path_of } from './api.js';
-import { bytes_of_base64, bytes_of_text, count, size, text_of_bytes } from './format.js';
+import { act, ask_first, ask_for_input } from './actions.js';
+import { fits_a_path, get, Mistake, path_of } from './api.js';
 import {
-  button, copy_button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, row,
-  shown, submit_row, url,
+  base64_of_bytes, bytes_of_base64, bytes_of_text, count, size, text_of_bytes,
+} from './format.js';
+import {
+  button, copy_button, facts, field, form, heading, link_to, none, not_yet, notice, row,
+  shown, submit_row, url, writing,
 } from './parts.js';
 import { may_write } from './permissions.js';
 import { merge } from './diff.js';
 import { text_difference } from './differences.js';
 import { key_crumbs } from './folder.js';
-import { history_links, read_versions, version_strip } from './history.js';
-import { delete_key, kv_path, read_key, write_key } from './kv.js';
+import { follow_versions, history_links, version_strip } from './history.js';
+import { history_warning, read_history_state, undo_of_deletion } from './key_revert.js';
+import { kv_path, read_key, write_step } from './kv.js';
+import { follow, poll, POLL_MS } from './live.js';
 import { ask_to_end, may_release } from './sessions.js';
 import { language_of, value_editor } from './syntax.js';
 import { kind_of_value, may_save, value_box } from './value.js';
 import { read_watchers, watcher_section } from './watchers.js';
 
-const session_of = async id => (await get(path_of('session', 'info', id)))?.[0] || { ID: id };
+const CHANGED = 'Another client changed the key. Review its current value.';
 
-async function on_entry(view, entry) {
-  view.data = entry;
-  view.bytes = entry ? bytes_of_base64(entry.Value) : new Uint8Array();
-  view.redraw();
-  const holder = entry?.Session;
-  if (holder !== view.holder?.ID)
-    view.holder = holder ? await session_of(holder) : null;
-  await read_versions(view);
-}
+const session_of = async (id, signal) =>
+  (await get(path_of('session', 'info', id), {}, signal))?.[0] || { ID: id };
 
 function open(view) {
   read_watchers(view, { key: view.name });
-  view.is_dirty = () => view.edit
-    && (view.edit.text !== view.edit.start || view.edit.flags !== String(view.edit.base?.Flags));
+  const refresh_versions = follow_versions(view);
+  const on_entry = async (entry, signal) => {
+    if (entry?.Session !== view.holder?.ID)
+      view.holder = entry?.Session ? await session_of(entry.Session, signal) : null;
+    if (entry?.ModifyIndex !== view.data?.ModifyIndex) refresh_versions();
+    view.data = entry;
+    view.bytes = bytes_of_base64(entry?.Value);
+  };
   if (fits_a_path(view.name))
-    return view.follow(kv_path(view.name), {}, entries => on_entry(view, entries?.[0] || null));
-  // No path can carry the name, so there is no blocking query for it: it is
-  // read once.
-  view.live = 'once';
-  read_key(view.name, view.signal).then(entry => on_entry(view, entry))
-    .catch(error => { view.error = error; }).finally(view.redraw);
+    follow(view, kv_path(view.name), {}, (list, signal) => on_entry(list?.[0] || null, signal));
+  else poll(view, POLL_MS, async signal => on_entry(await read_key(view.name, signal), signal));
 }
 
 // -- editing
 
+const text_of = entry => text_of_bytes(bytes_of_base64(entry.Value));
+
 // Text fields know only \n, so the line ends of the stored value are put back
 // when it is saved.
 const unix = text => text.replaceAll('\r\n', '\n');
-const stored = edit => edit.crlf ? edit.text.replaceAll('\n', '\r\n') : edit.text;
+const line_ends_of = text =>
+  !text.includes('\r') ? 'LF' : /\r(?!\n)|(?<!\r)\n/.test(text) ? 'mixed' : 'CRLF';
+
+const value_of = edit => edit.text === edit.start && edit.base ? edit.base.Value
+  : base64_of_bytes(bytes_of_text(
+    edit.line_ends === 'CRLF' ? edit.text.replaceAll('\n', '\r\n') : edit.text)) || null;
+
+// What an edit remembers of the entry that it starts from.
+const start_of = base =>
+  ({ base, start: unix(text_of(base)), line_ends: line_ends_of(text_of(base)) });
 
 function begin(view) {
-  const text = text_of_bytes(view.bytes);
-  const crlf = /\r\n/.test(text) && !/[^\r]\n|^\n/.test(text);
-  const start = unix(text);
-  view.edit = { base: view.data, start, text: start, flags: String(view.data.Flags), crlf,
-                mixed: !crlf && text.includes('\r') };
+  const start = start_of(view.data);
+  view.input.edit = { ...start, text: start.start, flags: String(view.data.Flags) };
   view.redraw();
 }
 
+const is_dirty = ({ input: { edit } }) =>
+  edit && (edit.text !== edit.start || edit.flags !== String(edit.base.Flags));
+
 function leave(view) {
-  view.edit = null;
+  view.input.edit = view.conflict = view.failure = null;
   view.redraw();
 }
 
 // Flags that the user left alone are those that are stored.
 const flags_over = (edit, over) =>
-  over && edit.flags === String(edit.base?.Flags) ? String(over.Flags) : edit.flags || '0';
+  over && edit.flags === String(edit.base.Flags) ? String(over.Flags) : edit.flags || '0';
 
-// Whether saving over what somebody else stored meanwhile loses nothing of it.
+// Whether saving over what another client stored meanwhile loses nothing of it.
 function has_theirs(edit, theirs) {
-  const text = theirs && text_of_bytes(bytes_of_base64(theirs.Value));
+  const text = theirs && text_of(theirs);
   return Boolean(text) && merge(edit.start, edit.text, unix(text)) === edit.text
-    && [flags_over(edit, theirs), String(edit.base?.Flags)].includes(String(theirs.Flags));
+    && line_ends_of(text) === edit.line_ends && edit.line_ends !== 'mixed'
+    && [flags_over(edit, theirs), String(edit.base.Flags)].includes(String(theirs.Flags));
 }
 
-async function save(view, over = view.edit.base) {
-  const { edit } = view;
-  if (!may_save(view.name, edit.start, edit.text, edit.language)) return;
-  edit.error = null;
-  const write = one => write_key(view.name, bytes_of_text(stored(edit)), flags_over(edit, one),
-    one ? one.ModifyIndex : 0);
-  try {
-    let saved = await write(over);
-    const theirs = saved ? null : await read_key(view.name);
-    if (!saved && has_theirs(edit, theirs)) saved = await write(theirs);
-    if (saved) {
-      view.say('Saved.');
-      view.edit = null;
-      if (!fits_a_path(view.name)) await on_entry(view, await read_key(view.name));
-    } else {
-      edit.conflict = { theirs };
-      view.say('Not saved: another client changed the key.');
-    }
-  } catch (error) {
-    edit.error = explain(error).text;
+// `over` is the entry that the user has seen and replaces, or null.
+const save = (view, over = view.input.edit.base) => act(view, async () => {
+  const { edit } = view.input;
+  if (!may_save(view.name, edit.start, edit.text, edit.language)) return null;
+  const sent = { ...edit }, Value = value_of(edit);
+  // A renewal can change the TTL without a new index, so the key is read again.
+  let theirs = await read_key(view.name);
+  const may_replace = theirs?.ModifyIndex === over?.ModifyIndex || has_theirs(sent, theirs);
+  const after = { Key: view.name, Value, Flags: flags_over(sent, theirs),
+                  ExpirationTTL: sent.base.ExpirationTTL };
+  const is_saved = may_replace && await write_step({ before: theirs, after });
+  if (is_saved && edit.text === sent.text && edit.flags === sent.flags) {
+    leave(view);
+    return 'Saved.';
   }
-  view.redraw();
-}
+  if (may_replace) theirs = await read_key(view.name);
+  if (!is_saved) {
+    view.conflict = { theirs };
+    return 'Not saved: another client changed the key.';
+  }
+  view.conflict = null;
+  if (theirs?.Value === Value) Object.assign(edit, start_of(theirs));
+  return 'Saved, except for what you have typed since.';
+});
 
 // A conflict: what each side has changed in the common text, and all ways out.
 function conflict_box(view) {
-  const { edit } = view;
-  const { theirs } = edit.conflict;
+  const { edit } = view.input;
+  const { theirs } = view.conflict;
   const base_text = edit.start;
   const bytes = theirs ? bytes_of_base64(theirs.Value) : null;
   const their_text = bytes ? text_of_bytes(bytes) : '';
@@ -111,18 +124,19 @@ function conflict_box(view) {
   const both = theirs && readable ? merge(base_text, edit.text, unix(their_text)) : null;
   const take_both = () => {
     edit.flags = flags_over(edit, theirs);
-    Object.assign(edit, { text: both, base: theirs, start: unix(their_text), conflict: null });
+    Object.assign(edit, start_of(theirs), { text: both });
+    view.conflict = null;
     view.redraw();
   };
   // The next save asks again, unless the text then has their changes, too.
   const go_on = () => {
-    edit.conflict = null;
+    view.conflict = null;
     view.redraw();
   };
   return h('div', { class: 'notice care conflict', role: 'alert', key: 'conflict' },
     h('strong', null, theirs ? 'Another client changed this key while you were editing'
       : 'Another client deleted this key while you were editing'),
-    h('p', null, `You started editing at index ${edit.base?.ModifyIndex ?? 0}; `,
+    h('p', null, `You started editing at index ${edit.base.ModifyIndex}; `,
       theirs ? `the stored value now has index ${theirs.ModifyIndex}. `
         : 'the key no longer exists. ',
       'Your text was not saved.'),
@@ -130,7 +144,9 @@ function conflict_box(view) {
       theirs && (readable ? text_difference('Their changes', base_text, unix(their_text))
         : h('p', null, `They stored ${size(bytes.length)} of binary data.`)),
       text_difference('Your changes', base_text, edit.text)),
-    theirs && String(theirs.Flags) !== String(edit.base?.Flags)
+    theirs && readable && unix(their_text) === base_text && theirs.Value !== edit.base.Value
+      && h('p', null, `They changed the line endings to ${line_ends_of(their_text)}.`),
+    theirs && String(theirs.Flags) !== String(edit.base.Flags)
       && h('p', null, `They also set the flags to ${theirs.Flags}.`),
     row(both !== null && button('Merge both changes', take_both, { class: 'main' }),
       button(theirs ? 'Overwrite theirs with mine' : 'Recreate the key with my value',
@@ -140,11 +156,12 @@ function conflict_box(view) {
 }
 
 function editor(view) {
-  const { edit } = view;
-  const newer = !edit.conflict
-    && (view.data?.ModifyIndex || 0) !== (edit.base?.ModifyIndex || 0);
+  const { edit } = view.input;
+  const newer = !view.conflict && view.data !== undefined && !writing.is_pending
+    && (view.data?.ModifyIndex ?? Infinity) > edit.base.ModifyIndex;
   return form(() => save(view),
-    edit.conflict && conflict_box(view),
+    view.data === undefined && view.error && not_yet(view),
+    view.conflict && conflict_box(view),
     newer && notice('care', 'The key has changed since you started editing',
       'Saving will show both changes and overwrite nothing.'),
     value_editor(view, edit, language_of(view.name, edit.start), { ref: el => el.focus(),
@@ -153,34 +170,31 @@ function editor(view) {
         event.preventDefault();
         save(view);
       } }),
-    edit.crlf && h('small', null,
+    edit.line_ends === 'CRLF' && h('small', null,
       'The value has CRLF line endings, which are preserved when you save.'),
-    edit.mixed && notice('care', 'The value has mixed line endings',
+    edit.line_ends === 'mixed' && notice('care', 'The value has mixed line endings',
       'Saving converts all line endings to LF.'),
     field('Flags', { name: 'flags', value: edit.flags, inputmode: 'numeric', pattern: '[0-9]+',
                      oninput: event => { edit.flags = event.target.value; } }),
-    edit.error && notice('bad', 'Not saved', edit.error),
+    view.data?.ExpirationTTL
+      && h('p', null, `The key keeps its TTL of ${view.data.ExpirationTTL}, which starts again.`),
     submit_row('Save', () => leave(view)));
 }
 
 // -- other actions
 
-function ask_to_delete(view) {
+const ask_to_delete = view => act(view, async () => {
+  const history = await read_history_state(view.name);
   const entry = view.data;
-  const close = () => view.ask_user(null);
-  view.ask_user(() => dialog('Delete this key?', close, h('p', null, shown(view.name)),
-    row(button('Delete', async () => {
-      close();
-      try {
-        if (!await delete_key(view.name, entry.ModifyIndex))
-          return view.say('Not deleted: another client changed the key. Review the current value.');
-        view.say('Deleted.');
-        view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
-      } catch (error) {
-        view.say(explain(error).text);
-      }
-    }, { class: 'danger' }), button('Cancel', close))));
-}
+  ask_first(view, 'Delete this key?', [h('p', null, shown(view.name)),
+    entry.Session && notice('care', 'The key is locked', 'Its holder is ', holder_of(view),
+      '. Another client can then take the lock while the holder is still running.'),
+    history_warning(history, [entry])], 'Delete', async () => {
+    if (!await write_step({ before: entry })) throw new Mistake(CHANGED);
+    view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
+    return { text: `Deleted ${view.name}.`, undo: undo_of_deletion(view.name, [entry], history) };
+  });
+});
 
 function download(view) {
   const address = URL.createObjectURL(new Blob([view.bytes]));
@@ -191,22 +205,16 @@ function download(view) {
 }
 
 function replace_by_file(view) {
-  const entry = view.data;
-  const close = () => view.ask_user(null);
-  view.ask_user(() => dialog('Replace the value with a file', close, form(async of => {
-    const file = of.elements.file.files[0];
-    close();
-    try {
-      const bytes = new Uint8Array(await file.arrayBuffer());
-      if (!may_save(view.name, text_of_bytes(view.bytes), text_of_bytes(bytes) ?? '')) return;
-      const saved = await write_key(view.name, bytes, String(entry.Flags), entry.ModifyIndex);
-      view.say(saved ? 'Saved.'
-        : 'Not saved: another client changed the key. Review the current value.');
-    } catch (error) {
-      view.say(explain(error).text);
-    }
-  }, field('File', { name: 'file', type: 'file', required: true }),
-  submit_row('Replace', close))));
+  const before = view.data;
+  ask_for_input(view, 'Replace the value with a file', close => [h('p', null, shown(view.name)),
+    field('File', { name: 'file', type: 'file', required: true }), submit_row('Replace', close)],
+  async of => {
+    const bytes = new Uint8Array(await of.elements.file.files[0].arrayBuffer());
+    if (!may_save(view.name, text_of(before), text_of_bytes(bytes) ?? '')) return null;
+    if (!await write_step({ before, after: { ...before, Value: base64_of_bytes(bytes) } }))
+      throw new Mistake(CHANGED);
+    return 'Saved.';
+  });
 }
 
 const holder_of = view => view.holder && [
@@ -219,6 +227,7 @@ function reader(view) {
   const is_writable = may_write('key', view.name);
   return [
     facts(['Kind', kind], ['Size', size(view.bytes.length)], ['Flags', String(entry.Flags)],
+      ['TTL', entry.ExpirationTTL && `${entry.ExpirationTTL} after each write or renewal`],
       ['Lock held by', holder_of(view) || 'none'],
       ['Lock acquired', count(entry.LockIndex, 'time')],
       ['Created at index', entry.CreateIndex], ['Modified at index', entry.ModifyIndex]),
@@ -238,11 +247,11 @@ function reader(view) {
 
 function draw(view) {
   const head = [key_crumbs(view.name), heading(view, shown(view.name.replace(/.*\/(?=.)/, '')))];
-  if (view.edit) return [head, editor(view)];
+  if (view.input.edit) return [head, editor(view)];
   const missing = notice('quiet', none('No such key'),
     'The key appears here automatically once it is created.');
   return [head, not_yet(view, missing) || reader(view), version_strip(view),
     view.data !== undefined && watcher_section(view)];
 }
 
-export const key = { title: view => view.name, open, draw };
+export const key = { title: view => view.name, open, draw, is_dirty };

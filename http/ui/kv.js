@@ -2,10 +2,11 @@
 // many or a name fits no path.
 
 import { ask, fits_a_path, get, is_missing, path_of, put, Refusal, send } from './api.js';
-import { base64_of_bytes, write_json } from './format.js';
+import { bytes_of_base64, count, write_json } from './format.js';
 
 const OPERATIONS_MAX = 64; // in one transaction, the agent's limit
 const BODY_BYTES_MAX = 256 * 1024; // in one transaction that writes; the agent's limit is 512 KiB
+const SINGLE_READS_MAX = 200;
 
 export const kv_path = key => path_of('kv', key);
 
@@ -36,27 +37,69 @@ export const read_at = (name, is_tree, query, signal) =>
   get(kv_path(name), { ...query, recurse: is_tree ? '' : null }, signal)
     .catch(error => is_missing(error) ? [] : Promise.reject(error));
 
-// Writes if the key still has this index (0: if there is none); else returns
-// false.
-export async function write_key(key, bytes, flags, index) {
-  if (fits_a_path(key)) return put(kv_path(key), { cas: index, flags }, bytes);
-  return guarded({ Verb: 'cas', Key: key, Value: base64_of_bytes(bytes), Flags: flags,
-                   Index: index });
+// A key that is not UTF-8 has a second form, which tells it from similar ones.
+export const id_of = entry => entry.KeyEscaped || entry.Key;
+export const entry_map = entries => new Map(entries.map(entry => [id_of(entry), entry]));
+
+// The deepest folder that has all these keys.
+export const common_folder = keys => keys.reduce((folder, key) => {
+  while (!key.startsWith(folder)) folder = folder.replace(/[^/]*\/$/, '');
+  return folder;
+}, (keys[0] || '').replace(/[^/\uFFFD]*$/, '').replace(/[^/]*\uFFFD.*/s, ''));
+
+// Returns the entries of those keys that exist. Unlike those of a transaction, they have their TTL.
+export async function read_named(keys) {
+  const wanted = new Set(keys);
+  const existing = (await keys_below(common_folder(keys))).filter(key => wanted.has(key));
+  if (existing.length > SINGLE_READS_MAX)
+    return (await read_at(common_folder(existing), true)).filter(({ Key }) => wanted.has(Key));
+  const entries = [];
+  for (const key of existing) entries.push(await read_key(key));
+  return entries.filter(Boolean);
 }
 
-export async function delete_key(key, index) {
-  if (fits_a_path(key)) return send('DELETE', kv_path(key), { cas: index });
-  return guarded({ Verb: 'delete-cas', Key: key, Index: index });
+// A step replaces the entry `before` by `after`; either may be missing. It succeeds only if the key
+// has not changed since `before` was read. The key keeps its lock and its TTL, which starts again.
+
+const ttl_of = ({ before, after }) => after && (before || after).ExpirationTTL;
+const step_bytes = ({ before, after }) =>
+  (after?.Value?.length || 0) + 6 * (before || after).Key.length + 100; // for the names of fields
+
+const fits_a_transaction = step => !ttl_of(step) && !(step.before || step.after).KeyEscaped
+  && step_bytes(step) <= BODY_BYTES_MAX;
+
+const operation_of = ({ before, after }) => ({ Key: (before || after).Key,
+  Index: before?.ModifyIndex || 0,
+  ...after ? { Verb: 'cas', Value: after.Value, Flags: after.Flags } : { Verb: 'delete-cas' } });
+
+// Returns false if the key has changed.
+export function write_step(step) {
+  const { before, after } = step;
+  const { Key, KeyEscaped } = before || after;
+  if (!fits_a_path(Key) && fits_a_transaction(step)) return guarded(operation_of(step));
+  const path = KeyEscaped ? `/v1/kv/${KeyEscaped}` : kv_path(Key);
+  const query = { cas: before?.ModifyIndex || 0, literal: KeyEscaped && '' };
+  return !after ? send('DELETE', path, query)
+    : put(path, { ...query, flags: after.Flags, ttl: ttl_of(step) }, bytes_of_base64(after.Value));
 }
 
-// Keeps the value. Returns false if the key has changed since it was read.
-export const release_key = ({ Key, Value, Flags, Session, ModifyIndex }) => guarded(
-  { Verb: 'check-index', Key, Index: ModifyIndex }, { Verb: 'unlock', Key, Value, Flags, Session });
+// Keeps the value and the TTL. Returns false if the key has changed since it was read.
+export async function release_key(entry) {
+  const { Key, Value, Flags, Session, ModifyIndex } = entry;
+  const ExpirationTTL = (await read_key(Key))?.ExpirationTTL;
+  const released = await guarded({ Verb: 'check-index', Key, Index: ModifyIndex },
+    { Verb: 'unlock', Key, Value, Flags, Session });
+  // A transaction has no TTL, and `?release` no check-and-set. Any write in between has its own.
+  if (released && ExpirationTTL)
+    await write_step({ before: { ...released.Results.at(-1).KV, ExpirationTTL }, after: entry })
+      .catch(error => Promise.reject(Object.assign(error,
+        { progress: 'The lock is released, but the key may have lost its TTL.' })));
+  return Boolean(released);
+}
 
 async function guarded(...operations) {
   try {
-    await transaction(operations);
-    return true;
+    return await transaction(operations);
   } catch (error) {
     if (is_conflict(error)) return false;
     throw error;
@@ -106,21 +149,28 @@ async function read_some(keys, signal) {
   }
 }
 
-// Writes entries { key, value (base64), flags }, as many in a transaction as
-// fit.
-export async function* write_all(entries, signal) {
+// As many of the steps from this one on as fit into a transaction, and at least one.
+function batch_of(steps, from) {
+  let end = from, bytes = 0;
+  while (end < steps.length && end - from < OPERATIONS_MAX && fits_a_transaction(steps[end])
+         && (bytes += step_bytes(steps[end])) <= BODY_BYTES_MAX) end++;
+  return steps.slice(from, Math.max(end, from + 1));
+}
+
+// Returns the number of steps that are `done`, and the names of keys that had changed.
+export async function write_all(steps, signal, on_progress) {
+  const conflicts = [];
   let done = 0;
-  while (done < entries.length && !signal.aborted) {
-    const some = [];
-    let bytes = 0;
-    while (done + some.length < entries.length && some.length < OPERATIONS_MAX) {
-      const { key, value, flags } = entries[done + some.length];
-      bytes += value.length + 6 * key.length + 100; // 100 for the names of fields
-      if (some.length && bytes > BODY_BYTES_MAX) break;
-      some.push({ Verb: 'set', Key: key, Value: value, Flags: flags });
+  try {
+    while (done + conflicts.length < steps.length && !signal?.aborted) {
+      const batch = batch_of(steps, done + conflicts.length);
+      if (batch.length > 1 && await guarded(...batch.map(operation_of))) done += batch.length;
+      else for (const step of batch) await write_step(step) ? done++ : conflicts.push(step.name);
+      on_progress?.(done + conflicts.length);
     }
-    await transaction(some);
-    done += some.length;
-    yield done;
+  } catch (error) {
+    throw Object.assign(error,
+      done > 0 && { progress: `The first ${count(done, 'key')} of ${steps.length} are written.` });
   }
+  return { done, conflicts };
 }

@@ -1,37 +1,53 @@
 // Locks and who holds them. The API has no list of locks, so all keys are read:
-// at once if they are few, else when the user asks for it.
+// after each change if they are few, else when the user asks for it.
 
 import { h } from './view.js';
 import { explain } from './api.js';
 import { clock, count } from './format.js';
 import { button, link_to, none, notice, quiet, row, shown } from './parts.js';
-import { keys_below, read_all } from './kv.js';
+import { keys_below, kv_path, read_all } from './kv.js';
+import { follow } from './live.js';
 import { ask_to_end, may_release } from './sessions.js';
 import { table } from './table.js';
 
 const FEW_KEYS_MAX = 2000;
 
-export async function find_locks(view, even_many) {
-  view.after_release = () => find_locks(view, even_many);
-  const { locks } = view;
-  try {
-    const keys = await keys_below('', view.signal);
-    Object.assign(locks,
-      { total: keys.length, done: 0, held: [], asked: even_many, at: Date.now() });
-    if (keys.length > FEW_KEYS_MAX && !even_many) return;
-    locks.running = new AbortController();
-    view.signal.addEventListener('abort', () => locks.running?.abort());
-    for await (const { entries, done } of read_all(keys, locks.running.signal)) {
-      locks.held.push(...entries.filter(entry => entry.Session));
-      locks.done = done;
-      view.redraw();
-    }
-  } catch (error) {
-    if (!locks.running?.signal.aborted) locks.problem = explain(error).text;
-  } finally {
-    locks.running = null;
-    view.redraw();
+async function locked_among(keys, signal, on_progress) {
+  const held = [];
+  for await (const { entries, done } of read_all(keys, signal)) {
+    held.push(...entries.filter(entry => entry.Session));
+    on_progress?.(done);
   }
+  signal.throwIfAborted();
+  return held;
+}
+
+// A list of key names returns after any write of a key. Among many keys, only the locks that were
+// found are kept current.
+export const follow_locks = view =>
+  follow(view, kv_path(''), { keys: '', separator: '/' }, async (_, signal) => {
+    const before = view.locks;
+    const keys = before?.total > FEW_KEYS_MAX ? null : await keys_below('', signal);
+    const names = keys?.length <= FEW_KEYS_MAX ? keys : before?.held.map(({ Key }) => Key) || [];
+    const held = await locked_among(names, signal);
+    if (view.locks === before) view.locks = { ...before, ...keys && { total: keys.length }, held };
+  });
+
+async function search_all(view) {
+  const search = view.search = { stop: new AbortController(), done: 0 };
+  view.signal.addEventListener('abort', () => search.stop.abort());
+  try {
+    const at = Date.now(), keys = await keys_below('', search.stop.signal);
+    const held = await locked_among(keys, search.stop.signal, done => {
+      search.done = done;
+      view.redraw();
+    });
+    view.locks = { total: keys.length, held, at };
+  } catch (error) {
+    if (!search.stop.signal.aborted) search.problem = explain(error).text;
+  }
+  search.has_ended = true;
+  view.redraw();
 }
 
 function columns(view) {
@@ -49,19 +65,20 @@ function columns(view) {
   ];
 }
 
+function search_row(view) {
+  const { search, locks: { total, at } } = view;
+  if (search && !search.has_ended)
+    return row(button('Stop', () => search.stop.abort()),
+      h('progress', { 'aria-label': 'Keys read', max: String(total), value: search.done }));
+  return [row(button(`Read ${count(total, 'key')} to find locks`, () => search_all(view)),
+    at && h('span', { class: 'quiet' }, `Locks acquired after ${clock(at)} are missing.`)),
+  search?.problem && notice('bad', 'Incomplete result', search.problem)];
+}
+
 export function locks_tab(view) {
-  const { locks } = view;
-  const waits = locks.total > FEW_KEYS_MAX && !locks.asked;
-  const again = waits ? `Read ${count(locks.total, 'key')} to find locks` : 'Refresh';
-  return [
-    row(locks.running ? button('Stop', () => locks.running.abort())
-      : button(again, () => find_locks(view, true)),
-    locks.total > 0 && !waits && [
-      h('progress', { 'aria-label': 'Keys read', max: String(locks.total), value: locks.done }),
-      h('span', { class: 'quiet' }, `${locks.done} of ${count(locks.total, 'key')} read at ${
-        clock(locks.at)}`)]),
-    locks.problem && notice('bad', 'Incomplete result', locks.problem),
-    locks.held?.length
-      ? table(view, 'locks', 'Locks held', columns(view), locks.held, one => one.Key)
-      : !locks.running && !waits && quiet(none('No locks'), '.')];
+  if (!view.locks) return quiet('Reading the keys');
+  const { total, held, at } = view.locks;
+  return [total > FEW_KEYS_MAX && search_row(view),
+    held.length ? table(view, 'locks', 'Locks held', columns(view), held, one => one.Key)
+      : (total <= FEW_KEYS_MAX || at) && quiet(none('No locks'), '.')];
 }

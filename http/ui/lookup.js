@@ -4,11 +4,12 @@
 import { h } from './view.js';
 import { explain, get, path_of, place } from './api.js';
 import { floor_notice, zone_of } from './discovery.js';
-import { dns_notice, dns_verdict, follow_dns, yes_or_no } from './dns.js';
+import { dns_notice, dns_verdict, read_dns, yes_or_no } from './dns.js';
 import { by, count } from './format.js';
 import { instance_id, returned_by } from './health.js';
+import { poll, POLL_MS } from './live.js';
 import {
-  chips, facts, form, heading, link_to, none, not_yet, notice, row, shown, url,
+  chips, facts, form, heading, link, link_to, none, not_yet, notice, row, shown, url,
 } from './parts.js';
 import { table } from './table.js';
 
@@ -22,12 +23,13 @@ function parse(text) {
   const name = text.trim().replace(/\.$/, '');
   const at = name.toLowerCase().lastIndexOf('.' + domain.toLowerCase());
   const dns = at > 0 && at + 1 + domain.length === name.length && name.slice(0, at).split('.');
-  if (!dns) return { name, kind: '' };
+  if (!dns) return { name, kind: '', datacenter: place.datacenter };
   const kind = dns.findLastIndex(part => /^(service|query|connect|ingress)$/i.test(part));
-  if (kind < 1) return { name, kind: '',
+  if (kind < 1) return { name, kind: '', datacenter: place.own,
     problem: 'This DNS name is neither a service lookup nor a prepared query lookup.' };
   const peer = /^peer$/i.test(dns[kind + 2]) && dns[kind + 1].toLowerCase();
-  const datacenter = !peer && dns[kind + 1];
+  // DNS knows nothing of the datacenter that this page shows.
+  const datacenter = (!peer && dns[kind + 1]?.toLowerCase()) || place.own;
   const left = dns.slice(0, kind);
   if (/^query$/i.test(dns[kind])) return { name: left.join('.'), kind: 'query', datacenter };
   const [service, tag] = left[0].startsWith('_') ? left.map(part => part.slice(1))
@@ -37,10 +39,12 @@ function parse(text) {
            tag: /^tcp$|^udp$/.test(tag) ? '' : tag };
 }
 
+const dc_of = datacenter => ({ dc: datacenter || null });
+
 // What is asked for, as a prepared query defines it; null if there is none.
-async function definition_of({ name }, signal) {
+async function definition_of({ name, datacenter }, signal) {
   try {
-    return (await get(path_of('query', name, 'explain'), {}, signal)).Query.Service;
+    return (await get(path_of('query', name, 'explain'), dc_of(datacenter), signal)).Query.Service;
   } catch (error) {
     if (error.status === 404 || error.status === 403) return null;
     throw error;
@@ -50,7 +54,7 @@ async function definition_of({ name }, signal) {
 const health_path = (asked, wanted) => path_of('health', asked.route || 'service', wanted.Service);
 
 const catalog_scope = ({ datacenter }, { Peer }) =>
-  ({ ...(datacenter && { dc: datacenter }), ...(Peer && { peer: Peer }) });
+  ({ ...dc_of(datacenter), peer: Peer || null });
 
 // With dns_config.multiple_tags, the text may be several tags joined by dots.
 function has_tag({ Service }, text, multiple_tags) {
@@ -63,61 +67,51 @@ function has_tag({ Service }, text, multiple_tags) {
 }
 
 async function read_answer(asked, wanted, signal) {
-  const dc = asked.datacenter;
   if (asked.kind === 'query')
-    return get(path_of('query', asked.name, 'execute'), dc ? { dc } : {}, signal);
+    return get(path_of('query', asked.name, 'execute'), dc_of(asked.datacenter), signal);
   const query = { passing: '', ...catalog_scope(asked, wanted),
                   ...(asked.tag && !asked.multiple_tags && { tag: asked.tag }) };
   const passing = await get(health_path(asked, wanted), query, signal);
   return { Nodes: passing.filter(one => !asked.multiple_tags || has_tag(one, asked.tag, true)) };
 }
 
-async function allowed(view, wanted, signal) {
+async function allowed(view, asked, wanted, signal) {
   const source = view.query.get('from');
   // The intentions for an imported service are in the peer's cluster.
   return source && !wanted.Peer ? (await get('/v1/connect/intentions/check',
-    { source, destination: wanted.Service }, signal)).Allowed : null;
+    { source, destination: wanted.Service, ...dc_of(asked.datacenter) }, signal)).Allowed : null;
+}
+
+// Everything is read together, so that the parts of a result belong to the same name and moment.
+async function look_up(view, text, signal) {
+  await place.learnt;
+  const asked = parse(text);
+  const is_dns_name = Boolean(asked.kind || asked.problem);
+  asked.multiple_tags = asked.tag?.includes('.')
+    && (await get('/v1/agent/dns', {}, signal).catch(() => ({}))).MultipleTags;
+  const is_service = asked.kind === 'service' || (!asked.kind && (await get(
+    path_of('catalog', 'service', asked.name), dc_of(asked.datacenter), signal)).length > 0);
+  const definition = is_service ? null : await definition_of(asked, signal);
+  if (definition) asked.kind = 'query';
+  const wanted = definition
+    || { Service: asked.name, Tags: asked.tag ? [asked.tag] : [], OnlyPassing: true,
+      Peer: asked.peer };
+  const [all, answer, may_connect, dns] = await Promise.all([
+    get(health_path(asked, wanted), catalog_scope(asked, wanted), signal),
+    asked.kind === 'query' && !definition ? { Nodes: [] } : read_answer(asked, wanted, signal),
+    allowed(view, asked, wanted, signal).catch(explain),
+    read_dns(text.trim(), is_dns_name ? '' : definition ? 'query' : 'service', signal)]);
+  const given = new Set(answer.Nodes.map(instance_id));
+  const instances = (asked.kind === 'query' && !definition ? [] : all)
+    .map(one => ({ ...one, is_in: given.has(instance_id(one)) }))
+    .sort(by(one => `${one.is_in ? 1 : 0} ${instance_id(one)}`));
+  view.data = { asked, wanted, answer, may_connect, instances, dns };
 }
 
 function open(view) {
   const text = view.query.get('ask');
-  if (!text) {
-    view.data = {};
-    view.live = 'once';
-    return;
-  }
-  start(view, text).catch(error => {
-    if (!view.signal.aborted) view.error = error;
-    view.redraw();
-  });
-}
-
-async function start(view, text) {
-  await place.learnt;
-  const asked = view.asked = parse(text);
-  asked.multiple_tags = asked.tag?.includes('.')
-    && (await get('/v1/agent/dns', {}, view.signal).catch(() => ({}))).MultipleTags;
-  const dc = asked.datacenter ? { dc: asked.datacenter } : {};
-  let wanted = { Service: asked.name, Tags: asked.tag ? [asked.tag] : [], OnlyPassing: true,
-                 Peer: asked.peer };
-  const is_service = asked.kind === 'service' || (!asked.kind
-    && (await get(path_of('catalog', 'service', asked.name), dc, view.signal)).length > 0);
-  const definition = is_service ? null : await definition_of(asked, view.signal);
-  const refresh_dns = follow_dns(view, text.trim(),
-    asked.kind || asked.problem ? '' : definition ? 'query' : 'service');
-  if (definition) {
-    asked.kind = 'query';
-    wanted = definition;
-  }
-  view.follow(health_path(asked, wanted), catalog_scope(asked, wanted), async (all, _, signal) => {
-    if (view.data) refresh_dns();
-    const [answer, may_connect] = await Promise.all(
-      [read_answer(asked, wanted, signal), allowed(view, wanted, signal).catch(explain)]);
-    const given = new Set(answer.Nodes.map(instance_id));
-    const instances = all.map(one => ({ ...one, is_in: given.has(instance_id(one)) }))
-      .sort(by(one => `${one.is_in ? 1 : 0} ${instance_id(one)}`));
-    view.data = { wanted, answer, may_connect, instances };
-  });
+  if (text) poll(view, POLL_MS, signal => look_up(view, text, signal));
+  else view.data = {};
 }
 
 // Which tag or check decides, for DNS and for the answer over HTTP.
@@ -142,7 +136,7 @@ function reason({ is_in, http, dns }) {
   return dns.yes !== false || why.includes(dns.why) ? why : is_in ? dns.why : `${why}; ${dns.why}`;
 }
 
-const columns = is_query => [
+const columns = (is_query, page_of) => [
   { title: 'Instance', class: 'name', sort: one => one.Service.ID,
     cell: one => shown(one.Service.ID) },
   { title: is_query ? 'Query' : '?passing', class: 'answered', sort: one => one.is_in ? 1 : 0,
@@ -151,7 +145,7 @@ const columns = is_query => [
     cell: one => yes_or_no(one.dns.yes) },
   { title: 'Reason', class: 'reason', cell: one => shown(reason(one)) },
   { title: 'Node', class: 'second address', sort: one => one.Node.Node,
-    cell: one => one.Node.PeerName ? shown(one.Node.Node) : link_to('nodes', one.Node.Node) },
+    cell: one => one.Node.PeerName ? shown(one.Node.Node) : page_of('nodes', one.Node.Node) },
 ];
 
 function intention({ may_connect, wanted }, from) {
@@ -162,24 +156,25 @@ function intention({ may_connect, wanted }, from) {
 }
 
 function result(view) {
-  const { dns, data: { wanted, answer } } = view;
-  if (!dns) return h('p', { class: 'loading', role: 'status' }, 'Loading');
+  const { asked, dns, wanted, answer } = view.data;
+  const page_of = (section, name) => link(url(section, name, {}, asked.datacenter), shown(name));
   const instances = view.data.instances.map(instance => {
-    const expected = decided(instance, wanted, view.asked, dns.OnlyPassing);
+    const expected = decided(instance, wanted, asked, dns.OnlyPassing);
     return { ...instance, http: expected.http, dns: dns_verdict(dns, instance, expected.dns) };
   });
-  const is_query = view.asked.kind === 'query';
-  const limit = setting('DNSUDPAnswerLimit');
+  const is_query = asked.kind === 'query';
+  const limit = setting('DNSUDPAnswerLimit'), a_limit = setting('DNSARecordLimit');
   const by_dns = instances.filter(one => one.dns.yes).length;
   if (!instances.length && !answer.Nodes.length)
-    return notice('quiet', none('No such service or prepared query'), view.asked.problem
+    return notice('quiet', none('No such service or prepared query'), asked.problem
       || 'Check the name. Results also depend on the ACL token: applications use their own, '
        + 'and DNS uses the agent’s.');
   return [
     dns.error ? notice('care', 'DNS was not tested', dns.error) : dns_notice(dns),
     floor_notice(instances),
     facts(['Kind', is_query ? 'prepared query' : 'service'],
-      ['Service', wanted.Peer ? shown(wanted.Service) : link_to('services', wanted.Service)],
+      ['Service', wanted.Peer ? shown(wanted.Service) : page_of('services', wanted.Service)],
+      ['Datacenter', shown(asked.datacenter)],
       ['Peer', wanted.Peer ? link_to('peers', wanted.Peer) : null],
       ['Tag', (wanted.Tags || []).join(', ')],
       ['Returned over HTTP', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
@@ -191,13 +186,18 @@ function result(view) {
       ['Answered by',
         answer.Failovers ? `${answer.PeerName || answer.Datacenter}, after a failover` : null]),
     intention(view.data, view.query.get('from')),
-    !view.asked.multiple_tags && view.asked.tag?.includes('.') && by_dns === 0
+    !asked.multiple_tags && asked.tag?.includes('.') && by_dns === 0
       && notice('quiet', 'This agent reads the labels before the service as one tag',
         'To look up several tags at once, set dns_config.multiple_tags.'),
     limit > 0 && by_dns > limit && notice('care',
       `A DNS response over UDP contains only ${limit} of these instances`,
       `dns_config.udp_answer_limit is ${limit}; the selection changes with each query.`),
-    table(view, 'instances', 'Instances', columns(is_query), instances, instance_id,
+    dns.Full && notice('care', `A DNS response holds only ${dns.Records.length} of these instances`,
+      'The selection changes with each query.'),
+    a_limit > 0 && by_dns > a_limit && notice('care',
+      `A DNS response contains only ${a_limit} addresses`,
+      `dns_config.a_record_limit is ${a_limit}; the selection changes with each query.`),
+    table(view, 'instances', 'Instances', columns(is_query, page_of), instances, instance_id,
       { limit: Infinity }),
     dns.Enabled && dns.Records.length > 0 && [h('h2', null, 'SRV records'),
       chips(dns.Records.map(({ Address, Target, Port }) => `${Address || Target}:${Port}`).sort())],

@@ -8,9 +8,11 @@ import { short_table } from './table.js';
 
 // The API's numbers for the states.
 const STATES = ['none', 'alive', 'leaving', 'left', 'failed'];
-const SIGNS = { alive: 'passing', leaving: 'warning', failed: 'critical' };
+const SIGNS = { alive: 'passing', leaving: 'warning', failed: 'critical',
+                unreachable: 'critical' };
 
 export const member_state = one => STATES[one.Status] || `state ${one.Status}`;
+export const state_sign = state => status(SIGNS[state], state);
 const role = one => one.Tags.role === 'consul' ? 'server' : 'client';
 
 function columns(places) {
@@ -19,8 +21,7 @@ function columns(places) {
   return [
     { title: 'Member', class: 'name', sort: one => one.Name,
       cell: one => link_to('nodes', one.Name) },
-    { title: 'State', sort: one => one.Status,
-      cell: one => status(SIGNS[member_state(one)] || 'none', member_state(one)) },
+    { title: 'State', sort: one => one.state, cell: one => state_sign(one.state) },
     { title: 'Role', sort: role, cell: role },
     { title: 'Round trip', class: 'number', sort: one => far(one) ?? Infinity,
       cell: one => far(one) == null ? '–' : duration(far(one)) },
@@ -30,8 +31,8 @@ function columns(places) {
   ];
 }
 
-// Members that need attention come first, and then the servers.
+// Members that need attention come first, and then the servers. Each has its `state` as a text.
 export const members_table = (view, members, places) =>
   short_table(view, 'members', 'Members', columns(places),
     [...members].sort(by(member => Number(role(member) === 'client')))
-      .sort(by(member => ['alive', 'left'].indexOf(member_state(member)))), one => one.Name);
+      .sort(by(member => ['alive', 'left'].indexOf(member.state))), one => one.Name);

@@ -4,6 +4,7 @@
 import { h } from './view.js';
 import { explain, get } from './api.js';
 import { by, clock } from './format.js';
+import { follow, poll_part } from './live.js';
 import {
   button, filter_box, heading, link, link_to, matches, none, not_yet, notice, quiet, row, shown,
   status, url,
@@ -18,19 +19,18 @@ export const PROXY_STATES = {
   disconnected: ['none', 'no Envoy'], 'up-to-date': ['passing', 'up to date'],
 };
 
-// Every agent with a proxy is asked, so this is not repeated by itself.
-export async function read_proxies(view) {
-  const rank = one => `${Object.keys(PROXY_STATES).indexOf(one.Status)} ${one.Service}`;
-  view.proxies = await get('/v1/connect/proxies', {}, view.signal).then(
-    list => ({ list: list.sort(by(rank)), at: Date.now() }), error => ({ error }));
-  view.redraw();
-}
+const PROXIES_MS = 15_000; // every agent that has a proxy is queried
+
+const rank = one => `${Object.keys(PROXY_STATES).indexOf(one.Status)} ${one.Service}`;
+
+export const follow_proxies = view => poll_part(view, 'proxies', PROXIES_MS,
+  async signal => (await get('/v1/connect/proxies', {}, signal)).sort(by(rank)));
 
 function open(view) {
-  view.follow('/v1/connect/topology', {}, list => {
+  follow(view, '/v1/connect/topology', {}, list => {
     view.data = (list || []).sort(by(one => one.Decision !== 'deny'));
   });
-  read_proxies(view);
+  view.refresh_proxies = follow_proxies(view);
 }
 
 const topology_link = name => link(url('services', name, { tab: 'topology' }), shown(name));
@@ -57,7 +57,7 @@ const proxy_columns = [
 ];
 
 function proxy_section(view) {
-  const { list, error, at } = view.proxies || {};
+  const { is: list, error, at } = view.proxies || {};
   if (!list) return quiet(error ? explain(error).text : 'Querying the agents');
   const some = list.filter(one => matches(view, one.ID, one.Service, one.Node, one.Status));
   return [
@@ -67,7 +67,7 @@ function proxy_section(view) {
     some.length
       ? table(view, 'proxies', 'Proxies', proxy_columns, some, one => `${one.Node}\n${one.ID}`)
       : quiet(list.length ? 'No proxy matches.' : 'No proxy is registered.'),
-    row(button('Refresh', () => read_proxies(view)),
+    row(button('Refresh', view.refresh_proxies),
       h('span', { class: 'quiet' }, `as of ${clock(at)}`))];
 }
 
@@ -84,7 +84,7 @@ function draw(view) {
 }
 
 const trouble = view => {
-  const bad = view.proxies?.list?.filter(one => one.Status === 'refused').length;
+  const bad = view.proxies?.is?.filter(one => one.Status === 'refused').length;
   return bad && `${bad} rejected`;
 };
 

@@ -46,7 +46,7 @@ export function busy_shares(before, now) {
   })).sort((a, b) => b.share - a.share || (a.name < b.name ? -1 : 1));
 }
 
-export const has_loops = ({ is }) => Boolean(is) && spent(is).size > 0;
+const has_loops = ({ is }) => Boolean(is) && spent(is).size > 0;
 
 const busy_columns = [
   { title: 'Event loop or actor', class: 'name', sort: one => one.name,

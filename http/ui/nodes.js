@@ -4,11 +4,12 @@ import { h } from './view.js';
 import { is_partial, own_node, path_of } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
 import { check_list } from './checks.js';
-import { coordinates, round_trip } from './coordinates.js';
+import { coordinates, COORDINATES_MS, round_trip } from './coordinates.js';
 import { external_checks, follow_external_checks } from './external_checks.js';
 import { filter_bar } from './filters.js';
 import { by, count, duration } from './format.js';
 import { state_of, Witness } from './health.js';
+import { follow, poll_part } from './live.js';
 import { order_buttons } from './orders.js';
 import { follow_page, paged_table } from './paging.js';
 import {
@@ -58,7 +59,7 @@ function draw_all(view) {
     Total > 0 && h('p', { class: 'summary' }, count(Total, 'node'), ', ',
       own_node() ? ['round-trip times from ', shown(own_node())]
         : 'round-trip times from this agent are not available'),
-    filter_bar(view, 'Filter by name, address, service or metadata', []),
+    filter_bar(view, 'Filter by name, address, service, instance or key=value', []),
     Matches ? paged_table(view, node_list(view), 'Nodes')
       : Total ? notice('quiet', 'No node matches', 'Clear the filter to see all.')
         : notice('quiet', none('No nodes'))];
@@ -74,14 +75,13 @@ export const nodes = { title: 'Nodes', open: open_all, draw: draw_all, trouble }
 function open_one(view) {
   view.witness = new Witness();
   follow_strip(view, { node: view.name });
-  view.follow(path_of('internal', 'ui', 'node', view.name), {}, async (node, index, signal) => {
+  follow(view, path_of('internal', 'ui', 'node', view.name), {}, node => {
     if (node) view.witness.look(node.Checks);
     view.data = node;
     follow_external_checks(view);
-    view.redraw();
-    view.places = await coordinates(signal);
   });
-  view.follow(path_of('session', 'node', view.name), {}, list => { view.sessions = list; });
+  follow(view, path_of('session', 'node', view.name), {}, list => { view.sessions = list; });
+  poll_part(view, 'places', COORDINATES_MS, coordinates);
 }
 
 const service_columns = node => [
@@ -96,10 +96,11 @@ const service_columns = node => [
 
 // Bars show which nodes are near.
 function round_trips(view) {
-  if (!view.places) return quiet(view.places === null
-    ? 'Network coordinates are not available from this agent.' : '');
-  const here = view.places.get(view.name);
-  const list = [...view.places].filter(([node]) => node !== view.name)
+  const places = view.places?.is;
+  if (!places)
+    return quiet(view.places && 'Network coordinates are not available from this agent.');
+  const here = places.get(view.name);
+  const list = [...places].filter(([node]) => node !== view.name)
     .map(([node, there]) => [node, round_trip(here, there)])
     .filter(([, seconds]) => seconds != null).sort(by(one => one[1]));
   if (!list.length) return quiet(
@@ -127,8 +128,8 @@ function draw_one(view) {
       ...Object.entries(node.TaggedAddresses || {}).map(([name, value]) =>
         [`Address (${name})`, shown(value)]),
       ...Object.entries(node.Meta || {}).map(([name, value]) => [name, value && shown(value)])),
-    row(order_buttons(view, node.Node, node.Checks, null,
-      node.Services.some(service => service.ID === 'consul'))),
+    row(order_buttons(view, node.Node, node.Checks,
+      { is_server: node.Services.some(service => service.ID === 'consul') })),
     h('h2', null, 'Node checks'),
     check_list(node.Checks.filter(check => !check.ServiceID), view.witness),
     external_checks(view),

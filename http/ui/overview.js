@@ -1,11 +1,12 @@
 // The start page: what is broken and what to do, then servers and recent changes.
 
 import { h } from './view.js';
-import { explain, get, is_partial, place, poll, quorum } from './api.js';
+import { explain, get, is_partial, place, quorum } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
 import { check_output } from './checks.js';
 import { follow_failures } from './failures.js';
 import { by, clock, count, moment, number } from './format.js';
+import { poll } from './live.js';
 import {
   button, command, heading, link, link_to, not_yet, notice, quiet, shown, status, url,
 } from './parts.js';
@@ -17,19 +18,19 @@ const DOCTOR_MS = 15_000; // it queries every server, and every agent that has a
 const NAMED_MAX = 5; // problems of one kind; a link leads to the others
 const LEVELS = ['critical', 'warning', 'maintenance', 'none'];
 
-async function read_findings(view) {
+async function read_findings(view, signal) {
   await place.learnt;
   view.doctor = place.datacenter !== place.own
     ? { error: `Open the web UI of an agent in “${place.datacenter}” to see them.` }
-    : await get('/v1/agent/doctor', {}, view.signal).then(
-      findings => ({ findings, at: Date.now() }), error => ({ error: explain(error).text }));
+    : await get('/v1/agent/doctor', {}, signal).then(findings => ({ findings, at: Date.now() }),
+      error => signal.aborted ? view.doctor : { error: explain(error).text });
 }
 
 function open(view) {
   follow_failures(view, NAMED_MAX + 1);
   follow_strip(view, {});
   const refresh_servers = follow_servers(view);
-  view.refresh_doctor = poll(view, DOCTOR_MS, () => read_findings(view));
+  view.refresh_doctor = poll(view, DOCTOR_MS, signal => read_findings(view, signal));
   let is_first = true;
   view.on_leader = () => {
     if (!is_first) view.refresh_doctor();
@@ -76,6 +77,11 @@ const drained_service = row => ({ level: 'maintenance', topic: 'service',
     with_totals(row).total}, ${row.Maintenance} in maintenance).`],
   advice: 'End the maintenance, or start another instance.' });
 
+const warning_service = row => ({ level: 'warning', topic: 'service',
+  what: [link_to('services', row.Name), ` has no passing instance (${row.Warning} of ${
+    with_totals(row).total} with warnings).`],
+  advice: 'Queries with ?passing return nothing, and so does DNS with only_passing.' });
+
 const drained_node = ({ Cause }) => ({ level: 'maintenance', topic: 'node',
   what: [link_to('nodes', Cause.Node), ' is in maintenance: ', shown(Cause.Notes)],
   advice: 'Its instances get no traffic until you end the maintenance on the node’s page.' });
@@ -99,6 +105,7 @@ function problems_of(view) {
     quorum.is_lost && lost_quorum(view),
     ...data ? grouped_failures(data.report) : [],
     ...listed('drained', drained_service, url('services', '', { status: 'down' })),
+    ...listed('warning', warning_service, url('services', '', { status: 'warning' })),
     ...findings.map(from_finding),
     ...listed('maintenance', drained_node, url('nodes', '', { status: 'maintenance' })),
   ].filter(Boolean).sort(by(problem => LEVELS.indexOf(problem.level)));

@@ -4,8 +4,9 @@
 // the API.
 
 import { h } from './view.js';
-import { pause, place } from './api.js';
+import { place } from './api.js';
 import { number } from './format.js';
+import { follow, pause } from './live.js';
 import { button } from './parts.js';
 import { order_of, table } from './table.js';
 
@@ -34,9 +35,8 @@ export function follow_page(view, list) {
     reading?.abort();
     const own = reading = new AbortController();
     await Promise.all([list.needs_agent && place.learnt, pause(delay_ms, own.signal)]);
-    view.follow(list.path, page_query(view, list), page => {
-      if (!own.signal.aborted) view.data = page;
-    }, own.signal);
+    if (!own.signal.aborted)
+      follow(view, list.path, page_query(view, list), page => { view.data = page; }, own);
   }
   view.on_query = name => {
     if (name !== 'page') view.query.delete('page');

@@ -2,16 +2,18 @@
 
 import { h } from './view.js';
 import { explain, fits_a_path, is_partial, place, root, token } from './api.js';
+import { count, moment } from './format.js';
+import { lagging_source } from './live.js';
 import { masked } from './private_keys.js';
 
 // The address of a page: url('services', name). A name that no path can carry
 // goes into the query.
-export function url(view, name = '', query = {}) {
+export function url(view, name = '', query = {}, datacenter = place.datacenter) {
   const plain = fits_a_path(name);
   const path = [view, ...(plain && name ? name.split('/') : [])].map(encodeURIComponent);
   const given = new URLSearchParams(plain ? query : { name, ...query }).toString();
-  const datacenter = place.datacenter ? encodeURIComponent(place.datacenter) + '/' : '';
-  return root + datacenter + path.join('/') + (given ? '?' + given : '');
+  const prefix = datacenter ? encodeURIComponent(datacenter) + '/' : '';
+  return root + prefix + path.join('/') + (given ? '?' + given : '');
 }
 
 // Invisible characters that change a text, shown by their numbers.
@@ -106,14 +108,27 @@ export const notice = (kind, title, ...text) =>
   h('div', { class: `notice ${kind}`, role: kind === 'bad' ? 'alert' : 'status', key: title },
     h('strong', null, title), h('div', null, text));
 
-function failure(error) {
-  const { title, text } = explain(error);
-  return notice('bad', title, text);
+const NAMES_MAX = 100;
+
+export const name_list = (label, names) =>
+  h('ul', { class: 'preview', tabindex: '0', 'aria-label': label },
+    names.slice(0, NAMES_MAX).map(key => h('li', { key }, shown(key))),
+    names.length > NAMES_MAX
+      && h('li', null, `and ${count(names.length - NAMES_MAX, 'more key')}`));
+
+// Says why the page is not current, and since when.
+function lag_notice(view) {
+  const source = lagging_source(view);
+  if (!source) return null;
+  const { title, text } = source.error ? explain(source.error)
+    : { title: 'The agent does not respond', text: '' };
+  return notice('bad', title, text, ' This page retries automatically.',
+    view.data !== undefined && source.at > 0 && ` It shows the state of ${moment(source.at)}.`);
 }
 
 // Returns a substitute for the page of a view without data, else null.
 export function not_yet(view, missing) {
-  if (view.error && view.data === undefined) return failure(view.error);
+  if (view.error && view.data === undefined) return lag_notice(view);
   if (view.data === undefined) return h('p', { class: 'loading', role: 'status' }, 'Loading');
   if (view.data === null) return missing;
   return null;
@@ -131,7 +146,7 @@ const partial = view => token.get() ? h('p', { class: 'quiet partial', key: 'par
 
 export const heading = (view, ...content) => [
   h('h1', { tabindex: '-1', key: 'h1' }, content),
-  view.error && view.data !== undefined ? failure(view.error) : null,
+  view.data !== undefined ? lag_notice(view) : null,
   view.data !== undefined && is_partial() ? partial(view) : null,
 ];
 
@@ -178,16 +193,22 @@ export const settle = element => {
   for (const one of element.querySelectorAll('input, textarea')) one.initial = one.value;
 };
 
-// Calls `close`, after a question if that loses a text.
+// Whether a write is under way; see actions.js.
+export const writing = { is_pending: false };
+
+// Calls `close`, after a question if that loses a text, and tells it whether it has asked. A write
+// that was sent cannot be cancelled.
 function leave(element, close) {
-  if (has_typed(element) && !confirm('Discard your input?')) return;
+  const asks = has_typed(element);
+  if (writing.is_pending || (asks && !confirm('Discard your input?'))) return;
   settle(element);
-  close();
+  close(asks);
 }
 
 export const submit_row = (text, close, ...more) =>
-  row(h('button', { type: 'submit', class: 'main' }, text),
-    button('Cancel', event => leave(event.target.closest('form'), close)), more);
+  row(h('button', { type: 'submit', class: 'main', 'aria-disabled': writing.is_pending && 'true' },
+    text), button('Cancel', event => leave(event.target.closest('form'), close),
+    { 'aria-disabled': writing.is_pending && 'true' }), more);
 
 // A dialog, open as long as it is drawn. Escape and Cancel close it. A browser
 // lets a page refuse its own way of closing only once, so the key is handled
@@ -195,7 +216,8 @@ export const submit_row = (text, close, ...more) =>
 export const dialog = (title, close, ...content) => {
   const stop = event => { event.preventDefault(); leave(event.currentTarget, close); };
   return h('dialog', {
-    key: title, 'aria-label': title, ref: el => el.showModal(), oncancel: stop, onclose: close,
+    key: title, 'aria-label': title, ref: el => el.showModal(), oncancel: stop,
+    onclose: event => writing.is_pending ? event.target.showModal() : close(),
     onkeydown: event => { if (event.key === 'Escape') stop(event); } },
     h('h2', null, title), content);
 };

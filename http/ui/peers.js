@@ -1,8 +1,9 @@
 // Cluster peerings: their list, one peer, and a service imported from it.
 
 import { h } from './view.js';
-import { get, path_of, place, poll } from './api.js';
+import { get, path_of, place } from './api.js';
 import { duration, number } from './format.js';
+import { follow, poll, POLL_MS } from './live.js';
 import {
   button, chips, copyable, crumbs, facts, heading, link, link_to, none, not_yet, notice, quiet, row,
   shown, status, url, worst,
@@ -11,7 +12,6 @@ import { may_write } from './permissions.js';
 import { delete_peering, establish, generate_token } from './peer_forms.js';
 import { table } from './table.js';
 
-const POLL_MS = 2_000; // the stream status has no index to wait for
 const SEVERITY = ['critical', 'warning', 'none', 'passing'];
 const STATE_HEALTH = { ACTIVE: 'passing', FAILING: 'critical', TERMINATED: 'warning' };
 
@@ -26,13 +26,9 @@ const is_dialer = peering => Boolean(peering.PeerServerName);
 const ago = time => !time ? '–' : `${duration(
   Math.max(1, Math.round((Date.now() + place.clock_ahead_ms - Date.parse(time)) / 1000)))} ago`;
 
-function poll_peerings(view, store) {
-  view.refresh = poll(view, POLL_MS, async () => {
-    store(await get('/v1/peerings', {}, view.signal));
-    view.error = null;
-    view.live = 'live';
-  });
-}
+// The stream status has no index to wait for.
+const poll_peerings = (view, store) =>
+  poll(view, POLL_MS, async signal => store(await get('/v1/peerings', {}, signal)));
 
 const find_peering = (view, list) => list.find(peering => peering.Name === view.name) || null;
 
@@ -117,7 +113,7 @@ const imported_service = {
   title: 'Peers',
   open: view => {
     poll_peerings(view, list => { view.peering = find_peering(view, list); });
-    view.follow(path_of('health', 'service', view.query.get('service')), { peer: view.name },
+    follow(view, path_of('health', 'service', view.query.get('service')), { peer: view.name },
       instances => { view.data = worst_first(instances, instance_health); });
   },
   draw: view => [crumbs(link(url('peers'), 'Peers'), link_to('peers', view.name)),

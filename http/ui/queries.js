@@ -2,6 +2,7 @@
 
 import { h } from './view.js';
 import { explain, get, path_of } from './api.js';
+import { clock } from './format.js';
 import {
   button, dialog, facts, field, form, link_to, none, notice, quiet, shown, submit_row,
 } from './parts.js';
@@ -12,6 +13,7 @@ async function run(view, query, name) {
   view.redraw();
   try {
     result.answer = await get(path_of('query', name || query.ID, 'execute'));
+    result.at = Date.now();
   } catch (error) {
     result.problem = explain(error).text;
   }
@@ -35,14 +37,15 @@ const instance = ({ Node, Service }, i) => h('li', { key: i },
   Node.PeerName ? shown(Node.Node) : link_to('nodes', Node.Node), ' ',
   h('span', { class: 'mono' }, shown(Service.Address || Node.Address), ':', Service.Port));
 
-function result_box({ title, answer, problem }) {
+function result_box({ title, answer, problem, at }) {
   if (problem) return notice('bad', title, problem);
   if (!answer) return notice('quiet', title, 'Running');
   return h('section', { class: 'card', 'aria-label': title },
     h('h3', null, shown(title)),
     facts(['Service', shown(answer.Service)], ['Datacenter', answer.Datacenter],
       ['Peer', answer.PeerName && link_to('peers', answer.PeerName)],
-      ['Failovers', String(answer.Failovers)], ['DNS TTL', answer.DNS?.TTL || 'as configured']),
+      ['As of', clock(at)], ['Failovers', String(answer.Failovers)],
+      ['DNS TTL', answer.DNS?.TTL || 'as configured']),
     answer.Nodes?.length ? h('ul', null, answer.Nodes.map(instance))
       : quiet(none('No instances'), '.'));
 }

@@ -2,12 +2,10 @@
 // is while reads are stale.
 
 import { h } from './view.js';
-import { ask, get, poll, quorum } from './api.js';
-import { duration, moment } from './format.js';
+import { ask, get, quorum } from './api.js';
+import { clock, duration, moment } from './format.js';
+import { lagging_source, poll, POLL_MS } from './live.js';
 import { link, url } from './parts.js';
-
-const POLL_MS = 2_000;
-const TIMEOUT_MS = 10_000;
 
 async function read_last_contact(signal) {
   const { last_contact_ms } = await ask('/v1/catalog/service/consul', { signal }).catch(() => ({}));
@@ -18,36 +16,42 @@ async function read_last_contact(signal) {
 // the leader is lost. Calls `view.on_leader` with the first result and with
 // each change.
 export function watch_quorum(view) {
-  const { signal } = view;
-  poll(view, POLL_MS, async () => {
-    const timer = setTimeout(() => { view.is_silent = true; view.redraw(); }, TIMEOUT_MS);
+  let on_first;
+  view.leader_read = new Promise(done => { on_first = done; });
+  poll(view, POLL_MS, async signal => {
     const leader = await get('/v1/status/leader', {}, signal).catch(() => null);
-    clearTimeout(timer);
-    if (signal.aborted) return false;
-    const has_changed = leader !== view.leader, was_silent = view.is_silent;
+    signal.throwIfAborted();
+    const has_changed = leader !== view.leader;
     view.leader = leader;
-    view.is_silent = false;
     if (leader !== null) quorum.set_lost(!leader);
+    on_first();
     if (has_changed) view.on_leader?.();
     if (leader === '') {
       view.redraw();
       await read_last_contact(signal);
     }
-    return has_changed || was_silent || quorum.is_lost;
   });
 }
 
 const age = () => duration(Math.max(1, (Date.now() - quorum.last_contact) / 1000));
 
-const LABELS = {
-  loading: 'loading', live: 'live', once: 'not live', paused: 'paused while hidden',
-  retrying: 'retrying', stale: 'stale', silent: 'no response',
-};
+const LABELS = { paused: 'paused while hidden', silent: 'no response' };
 
+function freshness_of(view) {
+  const lagging = lagging_source(view);
+  if (document.hidden) return 'paused';
+  if (lagging?.is_late) return 'silent';
+  if (view.leader === null) return 'retrying';
+  if (quorum.is_lost) return 'stale';
+  if (lagging) return 'retrying';
+  return view.read_at ? 'once' : view.data === undefined ? 'loading' : 'live';
+}
+
+// A page that reads its data only once has the time in `read_at`.
 export function freshness_badge(view) {
-  const state = view.is_silent ? 'silent' : view.leader === null ? 'retrying'
-    : quorum.is_lost ? 'stale' : view.error?.path ? 'retrying' : view.live;
-  return h('span', { class: `live is-${state}` }, LABELS[state]);
+  const state = freshness_of(view);
+  return h('span', { class: `live is-${state}` },
+    state === 'once' ? `as of ${clock(view.read_at)}` : LABELS[state] || state);
 }
 
 // Only the title is an alert, or screen readers would announce every new age.

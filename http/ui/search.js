@@ -9,6 +9,7 @@ import { button, heading, link_to, none, notice, row, shown } from './parts.js';
 import { key_crumbs, search_form } from './folder.js';
 import { keys_below, read_all } from './kv.js';
 import { search_text } from './paging.js';
+import { masked } from './private_keys.js';
 import { table } from './table.js';
 
 const FOUND_MAX = 1000; // results; with more the search was too wide
@@ -24,10 +25,15 @@ function excerpt(text, at, length) {
 }
 
 function look(entry, wanted) {
-  const text = loose.decode(bytes_of_base64(entry.Value));
-  const at = text.toLowerCase().indexOf(wanted);
-  if (at < 0 && !entry.Key.toLowerCase().includes(wanted)) return null;
-  return { key: entry.Key, excerpt: at < 0 ? null : excerpt(text, at, wanted.length) };
+  const value = loose.decode(bytes_of_base64(entry.Value));
+  // An excerpt may lack the first line, by which a private key is recognized.
+  const text = masked(value);
+  const has = where => where.toLowerCase().includes(wanted);
+  if (has(value) && has(text))
+    return { key: entry.Key,
+      excerpt: excerpt(text, text.toLowerCase().indexOf(wanted), wanted.length) };
+  if (has(entry.Key)) return { key: entry.Key, place: 'in the key’s name' };
+  return has(value) && { key: entry.Key, place: 'in a private key' };
 }
 
 // The server ignores the case of ASCII letters only, so it gets the longest part of the
@@ -46,12 +52,13 @@ async function run(view) {
   const wanted = view.query.get('find').toLowerCase();
   view.data = { found: [], done: 0, total: 0, running: true, problem: null };
   const { data } = view;
-  view.runner = new AbortController();
-  view.signal.addEventListener('abort', () => view.runner.abort());
+  const runner = view.runner = new AbortController();
+  view.read_at = Date.now();
+  view.signal.addEventListener('abort', () => runner.abort());
   try {
-    const keys = await candidates(view.name, wanted, view.runner.signal);
+    const keys = await candidates(view.name, wanted, runner.signal);
     data.total = keys.length;
-    for await (const { entries, done } of read_all(keys, view.runner.signal)) {
+    for await (const { entries, done } of read_all(keys, runner.signal)) {
       data.done = done;
       data.found.push(...entries.map(entry => look(entry, wanted)).filter(Boolean));
       if (data.found.length >= FOUND_MAX) {
@@ -61,11 +68,11 @@ async function run(view) {
       view.redraw();
     }
   } catch (error) {
-    if (!view.runner.signal.aborted) data.problem = explain(error).text;
+    if (!runner.signal.aborted) data.problem = explain(error).text;
   }
   data.running = false;
-  view.live = 'once';
-  if (!view.signal.aborted) view.say(`${count(data.found.length, 'key')} found.`);
+  if (view.runner === runner && view.is_shown())
+    view.say(`${count(data.found.length, 'key')} found.`);
 }
 
 // The name has the whole width of the row, and the match is below it.
@@ -74,7 +81,7 @@ const columns = [
     h('div', null, link_to('kv', one.key)),
     one.excerpt ? h('div', { class: 'mono' }, shown(one.excerpt.before),
         h('mark', null, shown(one.excerpt.hit)), shown(one.excerpt.after))
-      : h('div', { class: 'quiet' }, 'in the key’s name')] },
+      : h('div', { class: 'quiet' }, one.place)] },
 ];
 
 function draw(view) {

@@ -1,13 +1,12 @@
 // The servers of a datacenter, and the way back to a quorum. Needs no leader.
 
 import { h } from './view.js';
-import { get, place, poll, quorum } from './api.js';
+import { get, place, quorum } from './api.js';
 import { by, count } from './format.js';
+import { poll, POLL_MS } from './live.js';
 import { member_state } from './members.js';
 import { command, link_to, none, quiet, shown, status } from './parts.js';
 import { table } from './table.js';
-
-const POLL_MS = 5_000;
 
 const raft_address = ({ Addr, Tags }) => `${Addr.includes(':') ? `[${Addr}]` : Addr}:${Tags.port}`;
 
@@ -45,22 +44,24 @@ function merge_servers({ peers = [], members = [], reports = [] }) {
   return servers.sort(by(server => server.name || server.address));
 }
 
-const addresses = peers => peers.map(peer => peer.Address).sort().join();
-
 // Each source may hang or fail on its own. Returns a function that reads them again at once.
-export function follow_servers(view, on_new_peers) {
+export function follow_servers(view) {
   const lists = {};
   const polls = Object.entries({ peers: read_peers, members: read_members, reports: read_reports })
-    .map(([name, read]) => poll(view, POLL_MS, async () => {
+    .map(([name, read]) => poll(view, POLL_MS, async signal => {
       await place.learnt;
-      const before = lists[name];
-      lists[name] = await read(view.signal).catch(() => null) || [];
-      if (name === 'peers' && before && addresses(before) !== addresses(lists.peers))
-        on_new_peers?.();
+      const list = await read(signal).catch(() => null) || [];
+      signal.throwIfAborted();
+      lists[name] = list;
       if (lists.peers) view.servers = merge_servers(lists);
     }));
   return () => polls.forEach(refresh => refresh());
 }
+
+// The tables of one page must agree, and that of the servers knows more than gossip.
+export const with_server_states = (view, members) => members.map(member => ({ ...member,
+  state: view.servers?.find(server => server.name === member.Name && server.state !== 'unknown')
+    ?.state || member_state(member) }));
 
 const is_missing = server => !['alive', 'unknown'].includes(server.state);
 const label_of = ({ name, address }) => name ? `${name} (${address})` : address;

@@ -9,6 +9,7 @@ import { filter_bar, passes } from './filters.js';
 import { by, count } from './format.js';
 import { instance_id, STATES, with_sidecars, Witness } from './health.js';
 import { endpoint, instance_table } from './instances.js';
+import { follow } from './live.js';
 import {
   button, copyable, crumbs, heading, link, matches, none, not_yet, notice, row, shown, tabs, url,
 } from './parts.js';
@@ -28,17 +29,20 @@ function open(view) {
   follow_strip(view, { service: view.name });
   read_watchers(view, { service: view.name });
   const refresh_dns = follow_dns(view, view.name, 'service');
-  const lists = {};
+  const lists = {}, indexes = {};
   for (const kind of ['service', 'connect'])
-    view.follow(path_of('health', kind, view.name), {}, entries => {
+    follow(view, path_of('health', kind, view.name), {}, (entries, _, { index }) => {
+      if (view.data && index !== indexes[kind]) refresh_dns();
+      indexes[kind] = index;
       lists[kind] = entries || [];
       if (!lists.service || !lists.connect) return;
-      if (view.data) refresh_dns();
       view.data = with_sidecars(lists.service, lists.connect)
         .sort(by(instance => `${STATES.indexOf(instance.state)} ${instance_id(instance)}`));
       view.witness.look(view.data.flatMap(instance => instance.all_checks));
     });
 }
+
+const meta_of = ({ Meta }) => Object.entries(Meta || {}).map(pair => pair.join('='));
 
 function instance_section(view) {
   if (!view.data.length)
@@ -48,6 +52,7 @@ function instance_section(view) {
   const some = view.data.filter(instance =>
     passes(view, { status: [instance.state], tag: tags_of(instance) })
     && matches(view, instance.Service.ID, instance.Node.Node, endpoint(instance), tags_of(instance),
+      instance.Node.Address, meta_of(instance.Service), meta_of(instance.Node),
       instance.state, instance.all_checks.map(check => check.Name)));
   return [
     h('p', { class: 'summary line' }, h('span', null, count(view.data.length, 'instance')),
@@ -55,7 +60,7 @@ function instance_section(view) {
       link(url('lookup', '', { ask: view.name }), 'Troubleshoot a lookup'),
       view.dns?.Name && copyable(view.dns.Name.replace(/\.$/, ''), 'the DNS name')),
     dns_notice(view.dns), floor_notice(view.data),
-    filter_bar(view, 'Filter by instance, node or address', view.data.flatMap(tags_of)),
+    filter_bar(view, 'Filter by instance, node, address or key=value', view.data.flatMap(tags_of)),
     some.length ? instance_table(view, some)
       : notice('quiet', 'No instance matches', 'Clear the filters to see all.'),
     some.length > view.limit && row(button(

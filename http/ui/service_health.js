@@ -2,6 +2,7 @@
 // passing or warning, because DNS and proxies then send it traffic by default.
 
 import { h } from './view.js';
+import { follow } from './live.js';
 import { bar, status } from './parts.js';
 
 export const with_totals = row => ({ ...row, healthy: row.Passing + row.Warning,
@@ -17,7 +18,7 @@ const health_rank = row => [!row.healthy && row.Critical, !row.healthy, row.Crit
 
 // Calls `on_services` with all services.
 export const follow_service_health = (view, on_services) =>
-  view.follow('/v1/internal/ui/services', { 'instance-health': '' },
+  follow(view, '/v1/internal/ui/services', { 'instance-health': '' },
     rows => on_services(rows.map(with_totals)));
 
 const counts = row => ({ passing: row.Passing, warning: row.Warning, critical: row.Critical,

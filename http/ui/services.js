@@ -4,7 +4,9 @@ import { h } from './view.js';
 import { filter_bar, STATUSES } from './filters.js';
 import { count } from './format.js';
 import { follow_page, paged_table } from './paging.js';
-import { fitting_chips, heading, link_to, none, not_yet, notice, shown } from './parts.js';
+import {
+  fitting_chips, heading, link, link_to, none, not_yet, notice, quiet, shown, url,
+} from './parts.js';
 import { health_bar, with_totals } from './service_health.js';
 
 const check_types = service => service.CheckTypes.filter(type => type !== 'maintenance')
@@ -29,19 +31,24 @@ export const service_list = {
 const open = view => follow_page(view, service_list);
 const count_down = view => view.data.Counts.down;
 
+const TAGS_MAX = 200; // the server's limit
+
+// The filter is there before the data, so that typing can begin at once.
 function draw(view) {
-  const waiting = not_yet(view);
-  if (waiting) return [heading(view, 'Services'), waiting];
-  const { Total, Matches, Tags } = view.data;
+  const { Total, Matches, Tags = [] } = view.data || {};
+  const q = view.query.get('q');
   return [
     heading(view, 'Services'),
     Total > 0 && h('p', { class: 'summary' }, `${count(Total, 'service')}, `,
       count_down(view) ? `${count_down(view)} without` : 'each with', ' a healthy instance'),
-    filter_bar(view, 'Filter by name, tag or check type', Tags,
+    filter_bar(view, 'Filter by name, tag, instance, node, address or key=value', Tags,
       [['down', 'No healthy instance'], ...STATUSES]),
-    Matches ? paged_table(view, service_list, 'Services')
+    Tags.length >= TAGS_MAX && quiet(`The menu has the ${TAGS_MAX} most common tags. `
+      + 'To find another one, type it into the filter.'),
+    not_yet(view) || (Matches ? paged_table(view, service_list, 'Services')
       : Total ? notice('quiet', 'No service matches', 'Clear the filters to see all.')
-        : notice('quiet', none('No services')),
+        : notice('quiet', none('No services'))),
+    q && quiet(link(url('nodes', '', { q }), 'Search the nodes for this text')),
   ];
 }
 

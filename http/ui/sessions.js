@@ -1,10 +1,11 @@
 // A table of sessions. Ending a session releases or deletes its keys.
 
 import { h } from './view.js';
-import { explain, path_of, put } from './api.js';
+import { act_in_dialog, open_dialog } from './actions.js';
+import { explain, Mistake, path_of, put } from './api.js';
 import { count } from './format.js';
 import { keys_below, read_all, release_key } from './kv.js';
-import { button, chips, dialog, link_to, none, quiet, row, shown } from './parts.js';
+import { button, chips, link_to, none, quiet, row, shown } from './parts.js';
 import { may_write } from './permissions.js';
 import { table } from './table.js';
 
@@ -35,20 +36,17 @@ export const may_release = (session, entry) => may_destroy(session) || may_write
 
 // With an entry, that lock alone may be released instead.
 export function ask_to_end(view, session, entry) {
-  const search = new AbortController();
   const found = { keys: [] };
-  const close = () => { search.abort(); view.ask_user(null); };
-  const act = what => () =>
-    what().then(view.say, error => view.say(explain(error).text)).then(close);
-  const end = act(() =>
-    put(path_of('session', 'destroy', session.ID)).then(() => 'The session is destroyed.'));
-  const release = act(async () => {
-    const is_done = await release_key(entry);
-    view.after_release?.();
-    return is_done ? 'The lock is released.' : 'Not released: another client changed the key.';
+  const end = () => act_in_dialog(view, async () => {
+    await put(path_of('session', 'destroy', session.ID));
+    return 'The session is destroyed.';
   });
-  find_held(view, session, found, search.signal);
-  view.ask_user(() => dialog(entry ? 'Release this lock?' : 'Destroy this session?', close,
+  const release = () => act_in_dialog(view, async () => {
+    if (!await release_key(entry)) throw new Mistake('Another client changed the key.');
+    return 'The lock is released.';
+  });
+  open_dialog(view, entry ? 'Release this lock?' : 'Destroy this session?', close => [
+    entry && h('p', null, 'Key ', h('strong', null, shown(entry.Key))),
     h('p', null, 'Session ', h('code', null, session.ID), ' ', shown(session.Name || '')),
     h('div', { key: 'held' }, held_keys(found)),
     session.Behavior && h('p', null, 'If the session is destroyed, all keys that it holds are ',
@@ -61,7 +59,8 @@ export function ask_to_end(view, session, entry) {
     row(may_destroy(session) && button('Destroy the session', end, { class: 'danger' }),
       entry && may_write('key', entry.Key)
         && button('Release only this key', release, { class: 'danger' }),
-      button('Cancel', close))));
+      button('Cancel', close))]);
+  find_held(view, session, found, view.dialog_signal());
 }
 
 const columns = view => [

@@ -82,7 +82,8 @@ export function table(view, id, caption, columns, rows, key_of, options = {}) {
                                     'aria-rowindex': !limit && String(i + 2) },
     columns.map((column, at) => h(at ? 'td' : 'th', {
       key: column.title, scope: at ? null : 'row', class: column.class }, column.cell(one))));
-  return h('table', { key: id, class: `list of-${id}`,
+  return h('table', { key: id,
+    class: `list of-${id}${to - from < list.length && !limit ? ' long' : ''}`,
                       'aria-rowcount': !limit && String(list.length + 1),
                       ref: el => { view.tables[id] = el; view.redraw(); } },
     h('caption', { class: 'unseen-text' }, caption),

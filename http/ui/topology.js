@@ -2,23 +2,23 @@
 // between them, and the state of their proxies.
 
 import { h } from './view.js';
-import { access, explain, get, is_partial, place, poll } from './api.js';
-import { by } from './format.js';
-import { PROXY_STATES, read_proxies } from './mesh.js';
+import { access, explain, get, is_partial, place } from './api.js';
+import { by, clock } from './format.js';
+import { follow, poll, POLL_MS } from './live.js';
+import { follow_proxies, PROXY_STATES } from './mesh.js';
 import { link, link_to, none, notice, quiet, shown, status, url } from './parts.js';
 import { follow_service_health, healthy_share } from './service_health.js';
 
-const PROXIES_MS = 15_000; // every agent that has a proxy is queried
 const DECISIONS = { allow: ['passing', 'allowed'], deny: ['critical', 'denied'],
                     'by-request': ['warning', 'per request'] };
 
 export function open_topology(view) {
-  view.follow('/v1/connect/topology', {}, async (calls, _, signal) => {
+  follow(view, '/v1/connect/topology', {}, calls => { view.data = { calls: calls || [] }; });
+  poll(view, POLL_MS, async signal => {
     view.intentions = await get('/v1/connect/intentions', {}, signal);
-    view.data = { calls: calls || [] };
   });
   follow_service_health(view, services => { view.services = services; });
-  poll(view, PROXIES_MS, () => read_proxies(view));
+  follow_proxies(view);
 }
 
 // `near` is the end of an edge where this service is: 'Source' or 'Destination'.
@@ -40,7 +40,7 @@ function edges_of(view, near, far) {
 }
 
 // The worst first.
-const proxies_of = (view, name) => view.proxies?.list?.filter(({ Service }) => Service === name);
+const proxies_of = (view, name) => view.proxies?.is?.filter(({ Service }) => Service === name);
 
 function service_state(view, name) {
   const health = view.services?.find(service => service.Name === name);
@@ -88,6 +88,7 @@ export function draw_topology(view) {
     quiet('Solid lines are upstreams that a proxy declares; dashed lines are intentions alone. ',
       'Without an intention, connections are ',
       (access.intention_policy || access.policy) === 'deny' ? 'denied.' : 'allowed.'),
+    view.proxies?.at && quiet(`The state of the proxies is as of ${clock(view.proxies.at)}.`),
     view.proxies?.error && quiet('Failed to read the state of the proxies: ',
       explain(view.proxies.error).text)];
 }

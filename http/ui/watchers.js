@@ -22,9 +22,11 @@ function merged(servers) {
 
 // `subject` is { key } or { service }.
 export async function read_watchers(view, subject) {
-  const found = await get('/v1/operator/watchers', subject, view.signal).then(
+  const { signal } = view;
+  const found = await get('/v1/operator/watchers', subject, signal).then(
     servers => ({ list: merged(servers), failed: servers.filter(one => one.Error) }),
     error => ({ error }));
+  if (signal.aborted) return;
   view.watchers = { ...found, subject, at: Date.now() };
   view.redraw();
 }

@@ -34,29 +34,30 @@ struct health_summary {
   std::uint64_t total() const { return healthy() + critical + maintenance; }
 };
 
-struct service_summary : health_summary {
-  std::string kind;
-  std::vector<std::string> tags; // sorted, as are the next two
-  std::vector<std::string> check_types;
-  std::vector<std::string> sidecars;
-};
-
-struct node_summary : health_summary {
-  std::shared_ptr<const model::node> node;
-  health_level level = health_level::passing; // of the node's own checks
-  std::optional<double> round_trip;           // in seconds
-  /// Only filled for a search. The names belong to the catalog.
-  std::vector<std::string_view> services;
-  /// During a live migration: "consul", "praetor" or "external".
-  std::string_view side;
-};
-
 /// A node or an instance. The records belong to the catalog.
 struct health_subject {
   const model::node* node = nullptr;
   const service* instance = nullptr; // null: the node itself
   const check* cause = nullptr;      // a critical check; null: healthy
   bool has_checks = true;
+};
+
+struct service_summary : health_summary {
+  std::string kind;
+  std::vector<std::string> tags; // sorted, as are the next two
+  std::vector<std::string> check_types;
+  std::vector<std::string> sidecars;
+  std::vector<health_subject> instances; // only filled for a search
+};
+
+struct node_summary : health_summary {
+  std::shared_ptr<const model::node> node;
+  health_level level = health_level::passing; // of the node's own checks
+  std::optional<double> round_trip;           // in seconds
+  /// Only filled for a search. The records belong to the catalog.
+  std::vector<const service*> instances;
+  /// During a live migration: "consul", "praetor" or "external".
+  std::string_view side;
 };
 
 /// The number of nodes, and of instances and checks by name.

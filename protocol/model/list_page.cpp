@@ -62,26 +62,49 @@ page_words health_labels(const node_summary& row) {
   return {name_of(row.level)};
 }
 
-page_words searched_texts(const service_summary& row) {
-  page_words texts{row.name};
-  texts.insert(texts.end(), row.sidecars.begin(), row.sidecars.end());
-  texts.insert(texts.end(), row.tags.begin(), row.tags.end());
-  for (const std::string_view type : row.check_types)
-    texts.push_back(type.empty() ? "untyped" : type);
-  return texts;
-}
+// What a search looks at, with a space after each word.
+struct searched_text {
+  void add(std::string_view word) { all.append(word).push_back(' '); }
+  void add_meta(const auto& meta) {
+    if (meta)
+      for (const auto& [key, value] : *meta)
+        all.append(key).append("=").append(value).push_back(' ');
+  }
+  void add(const node& host) {
+    add(host.name);
+    add(host.address);
+    add_meta(host.meta);
+  }
+  void add(const service& instance, const node& host) {
+    const auto& address =
+        instance.address.empty() ? host.address : instance.address;
+    add(instance.id);
+    add(address + ':' + std::to_string(instance.port));
+    add_meta(instance.meta);
+  }
 
-page_words searched_texts(const node_summary& row) {
-  auto texts = row.services;
-  texts.emplace_back(row.name);
-  texts.emplace_back(row.node->address);
-  if (row.node->meta)
-    for (const auto& [key, value] : *row.node->meta) {
-      texts.emplace_back(key);
-      texts.emplace_back(value);
+  void add(const service_summary& row) {
+    add(row.name);
+    for (const auto* words : {&row.sidecars, &row.tags})
+      for (const auto& word : *words)
+        add(word);
+    for (const std::string_view type : row.check_types)
+      add(type.empty() ? "untyped" : type);
+    for (const auto& subject : row.instances) {
+      add(*subject.node);
+      add(*subject.instance, *subject.node);
     }
-  return texts;
-}
+  }
+  void add(const node_summary& row) {
+    add(*row.node);
+    for (const auto* instance : row.instances) {
+      add(instance->name);
+      add(*instance, *row.node);
+    }
+  }
+
+  std::string all;
+};
 
 std::set<std::string> search_words(std::string_view text) {
   std::set<std::string> words;
@@ -98,11 +121,11 @@ template <class Row>
 bool has_search_words(const Row& row, const std::set<std::string>& words) {
   if (words.empty())
     return true;
-  std::string all;
-  for (const auto& texts : {searched_texts(row), health_labels(row)})
-    for (auto text : texts)
-      all.append(text).push_back(' ');
-  all = fold(all);
+  searched_text text;
+  text.add(row);
+  for (auto label : health_labels(row))
+    text.add(label);
+  const auto all = fold(text.all);
   return std::ranges::all_of(
       words, [&](auto& word) { return all.find(word) != std::string::npos; });
 }

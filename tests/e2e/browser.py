@@ -37,19 +37,11 @@ def find_programs():
 class Browser:
     """One tab of one browser, with its own profile."""
 
+    LISTENING = r"started successfully on port (\d+)"
+
     def __init__(self, width=1280, height=900):
         chromium, driver = find_programs()
-        self.home = tempfile.mkdtemp(prefix="praetor-browser-")
-        self.downloads = pathlib.Path(self.home, "downloads")
-        libc = ctypes.CDLL(None)
-        self.process = subprocess.Popen(
-            [driver, "--port=0"], stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-            start_new_session=True, preexec_fn=lambda: libc.prctl(
-                PR_SET_PDEATHSIG, signal.SIGKILL))
-        atexit.register(self.close)
-        self.session = None
-        self.port = self.read_port()
+        self.start_driver(driver)
         arguments = ["--headless=new", "--no-sandbox", "--disable-gpu",
                      "--disable-dev-shm-usage", "--no-first-run",
                      "--disable-background-networking", "--lang=en",
@@ -62,18 +54,33 @@ class Browser:
                   "goog:loggingPrefs": {"browser": "ALL"},
                   "goog:chromeOptions": {
                       "binary": chromium, "args": arguments}}
-        made = self.call("POST", "/session",
-                         {"capabilities": {"alwaysMatch": wanted}})
-        self.session = made["sessionId"]
+        self.start_session(wanted)
         self.devtools("Browser.setDownloadBehavior", behavior="allow",
                       downloadPath=str(self.downloads))
 
+    def start_driver(self, driver):
+        self.home = tempfile.mkdtemp(prefix="praetor-browser-")
+        self.downloads = pathlib.Path(self.home, "downloads")
+        libc = ctypes.CDLL(None)
+        self.process = subprocess.Popen(
+            [driver, "--port=0"], stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+            start_new_session=True, preexec_fn=lambda: libc.prctl(
+                PR_SET_PDEATHSIG, signal.SIGKILL))
+        atexit.register(self.close)
+        self.session = None
+        self.port = self.read_port()
+
+    def start_session(self, wanted):
+        self.session = self.call("POST", "/session", {
+            "capabilities": {"alwaysMatch": wanted}})["sessionId"]
+
     def read_port(self):
         for line in self.process.stdout:
-            found = re.search(r"started successfully on port (\d+)", line)
+            found = re.search(self.LISTENING, line)
             if found:
                 return int(found.group(1))
-        raise AssertionError("chromedriver did not start")
+        raise AssertionError("the browser's driver did not start")
 
     def close(self):
         """Ends the processes that this object started, and no others."""

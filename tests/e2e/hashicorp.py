@@ -7,6 +7,7 @@ from builds import fetch, folder, need
 
 PACKAGES = {
     "cni": ["cni-plugins=1.3.0"],
+    "geckodriver": ["geckodriver=0.37.1", "firefox=157.0"],
     "nginx": ["nginx=1.31.1"],
     "nomad": ["nomad=1.11.3"],
     "postgres": ["postgresql=18.6"],

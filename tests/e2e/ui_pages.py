@@ -1,6 +1,9 @@
 """What the tests of the web view share: one browser, and things to look at."""
 
+import base64
+
 from browser import Browser, check_console
+from node import Node, until
 from ui_checks import check_accessible, check_by_axe
 
 OPERATIONS_MAX = 64  # in one transaction
@@ -72,3 +75,64 @@ def in_transactions(node, operations):
 def type_in(tab, selector, text):
     tab.click(selector)
     tab.press(*text)
+
+
+ROOT = {"X-Consul-Token": "root"}
+
+
+def secure_node(binary, **config):
+    """A development agent with default-deny ACLs and the token "root"."""
+    return Node(binary, "-node=one", config={"acl": {
+        "enabled": True, "default_policy": "deny",
+        "tokens": {"master": "root", "agent": "root"}}, **config}).start()
+
+
+def value_of(tab, selector="textarea"):
+    return tab.js("return document.querySelector(arguments[0])?.value",
+                  selector)
+
+
+def stored_keys(node):
+    found = node.http("GET", "/v1/kv/?recurse", headers=ROOT)
+    return {entry["Key"]: base64.b64decode(entry["Value"] or "").decode()
+            for entry in (found.json() if found.status == 200 else [])}
+
+
+def double_click(tab, text):
+    """Two clicks that the page cannot tell from separate ones."""
+    until(f"a button {text!r}", lambda: tab.js("""
+      const button = [...document.querySelectorAll('button')].findLast(
+        one => one.innerText.trim() === arguments[0] && !one.disabled);
+      button?.click();
+      button?.click();
+      return Boolean(button);""", text))
+
+
+class SlowNetwork:
+    """Holds back the page's writes until `release`."""
+
+    def __init__(self, tab, loses_response=False):
+        self.tab = tab
+        tab.js("""
+          const loses = arguments[0], direct = window.fetch;
+          const gate = new Promise(done => {
+            window.release = () => { window.fetch = direct; done(); };
+          });
+          window.held = 0;
+          window.fetch = async (url, options) => {
+            if (options.method === 'GET' || /authorize|dry-run/.test(url)
+                || String(options.body).includes('"Verb":"get"'))
+              return direct(url, options);
+            window.held++;
+            await gate;
+            const response = await direct(url, options);
+            if (loses) throw new TypeError('Failed to fetch');
+            return response;
+          };""", loses_response)
+
+    def await_write(self):
+        until("a write is sent", lambda: self.tab.js("return window.held"))
+
+    def release(self):
+        self.await_write()
+        self.tab.js("window.release()")

@@ -33,7 +33,7 @@ def lifecycle(binary, home):
     token = tab.js(f"return {TOKEN_FIELD}.value")
     tab = open_dialog(west, "Establish peering …", "east")
     submit_token(tab, "garbage")
-    tab.until_text("The request failed", "dialog")
+    tab.until_text("The change failed", "dialog")
     tab.keep_picture("peer-establish")
     tab.complaints()  # the browser logs the rejected request
     submit_token(tab, token)
@@ -51,7 +51,7 @@ def lifecycle(binary, home):
         "1 of 1 instance")
     tab = see(west.nodes[0], "west/peers/east/imported-services", "billing")
     tab.click_text("Delete …")
-    tab.call("POST", "/alert/accept")
+    tab.click_text("Delete")
     tab.until_text("No peers")
     equal(west.get("/v1/peerings"), [])
 

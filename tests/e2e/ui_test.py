@@ -382,7 +382,7 @@ def transfer(binary, home):
     tab.attach("dialog input[type=file]", home / "bad.json")
     tab.until_text("is not base64", "dialog")
     tab.attach("dialog input[type=file]", home / "keys.json")
-    tab.until_text("2 keys: 1 new, 1 that will be overwritten", "dialog")
+    tab.until_text("1 key will be created, 1 changed and 0 deleted", "dialog")
     tab.click("dialog button[type=submit]")
     tab.until_text("2 keys imported", "dialog")
     tab.click_text("Close")

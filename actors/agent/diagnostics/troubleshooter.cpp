@@ -154,6 +154,8 @@ http::rendered_ptr render_dns_explanation(const dns_explanation& explanation,
     json.field("Name", explanation.name);
     json.field("MissingPermission", explanation.missing_permission);
     json.field("Code", rcode_name(response.code));
+    if (response.is_full)
+      json.field("Full", true);
     json.key("Records");
     json.begin_array();
     for (const auto& record : response.targets) {

@@ -61,10 +61,10 @@ struct counter {
   }
 };
 
-http::rendered_ptr with_flag(const http::rendered_ptr& answer,
-                             const char* header) {
+http::rendered_ptr with_header(const http::rendered_ptr& answer,
+                               const char* header, std::string value = "true") {
   auto out = std::make_shared<http::rendered>(*answer);
-  out->headers.push_back({header, "true"});
+  out->headers.push_back({header, std::move(value)});
   return out;
 }
 
@@ -144,9 +144,12 @@ http::rendered_ptr with_result_headers(http::rendered_ptr response,
   if (auto& peer = read.query.peer; !peer.empty())
     response =
         with_peer_status(response, storage::find_peer(state, peer), from);
+  if (read.query.kind == model::query_kind::changes)
+    response = with_header(response, "X-Praetor-History-Bytes",
+                           std::to_string(state.journal.capacity()));
   // An empty list may also mean that the token lacks a permission.
   if (hides_records && reports_filtering(read))
-    return with_flag(response, "X-Consul-Results-Filtered-By-ACLs");
+    return with_header(response, "X-Consul-Results-Filtered-By-ACLs");
   return response;
 }
 
@@ -199,8 +202,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
                     ? render_topology(asked, state, *wanted)
                     : http::render(asked, *wanted);
   if (is_truncated(*wanted))
-    return with_flag(with_result_headers(answer, asked, state, from, false),
-                     model::truncated_header);
+    return with_header(with_result_headers(answer, asked, state, from, false),
+                       model::truncated_header);
   return with_result_headers(std::move(answer), asked, state, from,
                              is_filtered);
 }

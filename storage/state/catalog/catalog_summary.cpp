@@ -134,7 +134,8 @@ std::string catalog_summary::last_kind(const std::string& name) const {
   return kind;
 }
 
-std::vector<model::service_summary> catalog_summary::services() const {
+std::vector<model::service_summary>
+catalog_summary::services(bool with_instances) const {
   std::vector<model::service_summary> rows;
   rows.reserve(census_.services().size());
   census_.services().each("", [&](auto& name, auto& counts) {
@@ -145,6 +146,11 @@ std::vector<model::service_summary> catalog_summary::services() const {
     row.tags = counted_names(counts.tags);
     row.check_types = counted_names(counts.check_types);
     row.sidecars = counted_names(counts.sidecars);
+    if (with_instances)
+      for (const auto& instance : catalog_.instances(name))
+        if (instance->name == name && is_counted(*instance))
+          row.instances.push_back(
+              {catalog_.node(instance->node).get(), instance.get()});
     return true;
   });
   for (const auto& [instance, worst] : failing_instances_) {
@@ -160,7 +166,7 @@ std::vector<model::service_summary> catalog_summary::services() const {
 }
 
 std::vector<model::node_summary>
-catalog_summary::nodes(const std::string& near, bool with_services) const {
+catalog_summary::nodes(const std::string& near, bool with_instances) const {
   std::unordered_map<std::string, std::vector<model::health_level>> levels;
   for (const auto& [instance, worst] : failing_instances_)
     levels[model::fold(instance->node)].push_back(worst.level);
@@ -188,10 +194,10 @@ catalog_summary::nodes(const std::string& near, bool with_services) const {
     if (has_distances)
       if (auto seconds = distances.seconds_to(name); std::isfinite(seconds))
         row.round_trip = seconds;
-    if (with_services)
+    if (with_instances)
       for (const auto& instance : catalog_.services_of_node(name))
         if (!hidden_.contains(instance.get()))
-          row.services.emplace_back(instance->name);
+          row.instances.push_back(instance.get());
     return true;
   });
   if (is_migrating)

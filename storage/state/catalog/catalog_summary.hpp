@@ -27,10 +27,11 @@ public:
                   const instance_filter& is_wanted = {});
 
   /// Sorted by name.
-  std::vector<model::service_summary> services() const;
+  std::vector<model::service_summary>
+  services(bool with_instances = false) const;
   /// Round-trip times are from the node `near`.
   std::vector<model::node_summary> nodes(const std::string& near,
-                                         bool with_services) const;
+                                         bool with_instances) const;
   /// The nodes and instances outside maintenance, or nothing if none fails.
   std::vector<model::health_subject> subjects() const;
   bool acls_hide_instances() const { return acls_hide_instances_; }

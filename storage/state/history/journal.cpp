@@ -66,6 +66,10 @@ void journal::end() {
   set_bounds(bounds);
 }
 
+std::uint64_t journal::capacity() const {
+  return bounds_.has_disk ? bounds_.bytes / 4 * 3 : recent_memory_max(bounds_);
+}
+
 void journal::set_bounds(const journal_bounds& chosen) {
   bounds_ = chosen;
   recent_.set_block_weight(chosen.block_weight);

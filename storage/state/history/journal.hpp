@@ -47,6 +47,8 @@ public:
   wall_ns last_time() const { return last_time_; }
 
   const journal_bounds& bounds() const { return bounds_; }
+  /// The bytes of changes beyond which the oldest ones are dropped.
+  std::uint64_t capacity() const;
   void set_bounds(const journal_bounds& chosen);
 
   /// Begins to remember what comes after an index, and nothing before it.
