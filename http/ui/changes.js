@@ -5,10 +5,12 @@ import { h } from './view.js';
 import { explain, get, place } from './api.js';
 import { author, change_words, subject_of } from './change.js';
 import { count, moment } from './format.js';
+import { revert_keys_button } from './key_revert.js';
 import { follow } from './live.js';
 import {
   button, filter_box, heading, link, matches, none, not_yet, notice, quiet, row, shown, tabs, url,
 } from './parts.js';
+import { may_write } from './permissions.js';
 import { revert_button, revertible } from './revert.js';
 import { table } from './table.js';
 
@@ -59,10 +61,12 @@ const columns = [
 ];
 
 const action_column = view => ({ title: 'Action', class: 'action',
-  cell: ({ record, index }) => record && revert_button(view, record, index) });
+  cell: ({ record, kind, name, index }) => record ? revert_button(view, record, index)
+    : kind === 'key' && may_write('key', name) && revert_keys_button(view, name, false, index) });
 
 const change_table = (view, rows) => table(view, 'changes', 'Changes, newest first',
-  rows.some(change => change.record) ? [...columns, action_column(view)] : columns,
+  rows.some(({ record, kind }) => record || kind === 'key')
+    ? [...columns, action_column(view)] : columns,
   rows, one => one.id);
 
 // -- the strip

@@ -47,6 +47,6 @@ export const access_test = view => h('section', { key: 'question' },
     row(choice('Access', ['read', 'write', 'list']), choice('Resource', RESOURCES),
       h('input', { name: 'Segment', class: 'find', 'aria-label': 'Name', placeholder: 'Name' }),
       h('button', { type: 'submit' }, 'Test'))),
-  h('div', { role: 'status', class: 'rules' }, 
+  h('div', { role: 'status', class: 'rules' },
     view.decision?.error ? explain(view.decision.error).text
       : view.decision?.is && describe(view.decision.is)));

@@ -5,10 +5,10 @@ import { explain } from './api.js';
 import { author, change_words } from './change.js';
 import { key_crumbs } from './folder.js';
 import { moment } from './format.js';
-import { ask_to_revert_keys } from './key_revert.js';
+import { revert_keys_button } from './key_revert.js';
 import { is_folder, kv_path } from './kv.js';
 import { follow } from './live.js';
-import { button, heading, link, none, not_yet, notice, quiet, shown, url } from './parts.js';
+import { heading, link, none, not_yet, notice, quiet, shown, url } from './parts.js';
 import { may_write } from './permissions.js';
 import { table } from './table.js';
 
@@ -35,8 +35,7 @@ const version_table = (view, versions) => table(view, 'versions', 'Versions, new
   { title: 'By', class: 'by second', cell: one => shown(one.by) },
   { title: 'When', class: 'when second', cell: one => moment(one.time) },
   { title: 'Action', class: 'action', cell: one => may_write('key', one.name)
-    && button('Revert …', () => ask_to_revert_keys(view, view.name, is_folder(view), one.index),
-      { 'aria-label': `Revert to before index ${one.index}` }) },
+    && revert_keys_button(view, view.name, is_folder(view), one.index) },
 ].filter(Boolean), versions, one => one.id);
 
 // For the page of a key.
@@ -58,7 +57,7 @@ function open(view) {
 
 const draw = view => [
   view.name && key_crumbs(view.name), heading(view, 'History of ', shown(view.name || 'all keys')),
-  quiet('Select an index to see its differences. “Revert” takes back only that change. ',
+  quiet('Select an index to see its differences. “Revert” affects only the keys of that change. ',
     link(about(view, {}), 'Current state')),
   view.data?.length >= VERSIONS_MAX && quiet(`These are the newest ${VERSIONS_MAX} changes.`),
   not_yet(view) || (view.data.length ? version_table(view, view.data)

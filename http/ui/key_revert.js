@@ -6,7 +6,7 @@ import { ask, explain, Mistake } from './api.js';
 import { difference_list, differing, tally } from './differences.js';
 import { count, size } from './format.js';
 import { common_folder, entry_map, id_of, read_at, write_all } from './kv.js';
-import { name_list, notice } from './parts.js';
+import { button, name_list, notice } from './parts.js';
 
 // An estimate of what the history needs for a change, besides its key and its value.
 const CHANGE_BYTES = 256;
@@ -18,6 +18,9 @@ export const read_history_state = prefix =>
     error => ({ problem: explain(error).text }));
 
 export const no_undo = reason => notice('care', 'This cannot be undone', reason);
+
+export const later_changes_warning = subject => notice('bad', `${subject} was changed again later`,
+  'Those later changes are taken back too.');
 
 // Warns if the history cannot hold the deletion of these entries.
 export function history_warning(history, entries) {
@@ -54,10 +57,13 @@ async function plan_revert(changes, later) {
 const written_after = (changes, index) =>
   new Set(changes.filter(({ Index }) => Index > index).map(changed_id));
 
+const verb_of = steps =>
+  steps.length > 0 && steps.every(step => !step.after) ? 'Delete' : 'Restore';
+
 async function carry_out({ steps, skipped }) {
   const { done, conflicts } = await write_all(steps);
   const left = skipped.length + conflicts.length;
-  return `Restored ${count(done, 'key')}.`
+  return `${verb_of(steps)}d ${count(done, 'key')}.`
     + (left ? ` Skipped ${count(left, 'key')} that another client has written or locked.` : '');
 }
 
@@ -66,29 +72,35 @@ async function preview(view, scope, index, is_again) {
   const all = await scope.changes_since(index - 1);
   const changes = all.filter(({ Index }) => Index === index);
   if (!changes.length) throw new Mistake('The change history no longer has this change.');
-  const plan = await plan_revert(changes,
-    changes.length > 1 ? written_after(all, index) : new Set());
+  const later = written_after(all, index);
+  const plan = await plan_revert(changes, changes.length > 1 ? later : new Set());
   const { steps, skipped } = plan;
   ask_first(view, `Revert the change at index ${index}?`, [
     h('p', null, tally(steps, 'key')),
     is_again && notice('care', 'Another client changed these keys',
       'Nothing was restored. Review the updated changes below.'),
+    steps.some(step => later.has(step.name)) && later_changes_warning('The key'),
     skipped.length > 0 && notice('care', 'Keys that are locked, or were written since, are skipped',
       name_list('Skipped keys', skipped)),
     difference_list(steps, ['will be deleted', 'will be created', 'will change'])],
-  steps.length > 0 && `Restore ${count(steps.length, 'key')}`, async () => {
+  steps.length > 0 && `${verb_of(steps)} ${count(steps.length, 'key')}`, async () => {
     if (changes.length > 1) return carry_out(plan);
-    return (await write_all(steps)).done ? 'Restored 1 key.' : preview(view, scope, index, true);
+    return (await write_all(steps)).done ? `${verb_of(steps)}d 1 key.`
+      : preview(view, scope, index, true);
   });
 }
 
 // Reverts what the change with this index did below a prefix, or to one key.
-export function ask_to_revert_keys(view, name, is_tree, index) {
+function ask_to_revert_keys(view, name, is_tree, index) {
   // A key's own versions are retained for longer than the list of all changes.
   const scope = { changes_since: async since => is_tree ? changes_since(name, since)
     : (await read_at(name, false, { history: '' })).filter(({ Index }) => Index > since) };
   act(view, () => preview(view, scope, index, false));
 }
+
+export const revert_keys_button = (view, name, is_tree, index) =>
+  button('Revert …', () => ask_to_revert_keys(view, name, is_tree, index),
+    { 'aria-label': `Revert to before index ${index}` });
 
 // Returns the function that undoes the deletion of `entries`, which were read after `history`.
 export const undo_of_deletion = (prefix, entries, history) => !history.problem && (async () => {

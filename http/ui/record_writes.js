@@ -99,11 +99,15 @@ async function undo_state(kind) {
 }
 
 export const ask_to_delete = (view, kind, id, name) => act(view, async () => {
-  const { ModifyIndex } = view.data;
+  const { ModifyIndex, Sources } = view.data;
   const { problem } = await undo_state(kind);
   const title = `${kind.one} “${name}”`;
   ask_first(view, `Delete this ${kind.one}?`, [
     h('p', null, h('strong', null, shown(name)), name !== id && [' (', shown(id), ')']),
+    Sources?.length > 0 && h('p', null, 'These intentions are deleted with it: ', shown(
+      Sources.map(({ Name, Action }) => `${Name} (${Action || 'L7 rules'})`).join(', '))),
+    ['policies', 'roles'].includes(kind.at)
+      && h('p', null, 'All tokens that have it lose the rights that it grants.'),
     id === own_accessor()
       && notice('bad', 'This is your own token', 'You will lose access at once.'),
     problem && no_undo(problem)], 'Delete', async () => {

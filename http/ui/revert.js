@@ -5,6 +5,7 @@ import { act, ask_first } from './actions.js';
 import { Mistake, path_of, put } from './api.js';
 import { tally, text_difference } from './differences.js';
 import { intention_title, read_intention, write_intention } from './intentions.js';
+import { later_changes_warning } from './key_revert.js';
 import { button, notice, shown } from './parts.js';
 import { may_write, may_write_entry } from './permissions.js';
 
@@ -15,10 +16,12 @@ const HIDDEN_FIELDS = ['CreateIndex', 'ModifyIndex', 'Hash', 'CreatedAt', 'Updat
 export function revertible({ Kind, Name, Before, After }) {
   const record = After || Before;
   if (Kind === 'role' || (Kind === 'policy' && !record.ID.startsWith(BUILT_IN_ID)))
-    return { kind: Kind, key: record.ID, title: `${Kind} ${Name}` };
+    return { kind: Kind, key: record.ID, result: After, title: `${Kind} ${Name}` };
   if (Kind === 'intention')
-    return { kind: Kind, ends: record, before: Before, title: intention_title(record) };
-  return Kind === 'config' ? { kind: Kind, key: Name, title: `config entry ${Name}` } : null;
+    return { kind: Kind, ends: record, before: Before, result: After,
+             title: intention_title(record) };
+  return Kind === 'config'
+    ? { kind: Kind, key: Name, result: After, title: `config entry ${Name}` } : null;
 }
 
 // Rules follow as plain text, so that they are compared line by line.
@@ -53,6 +56,9 @@ async function plan_intention({ ends, before }) {
 const plan_of = (record, at) =>
   record.kind === 'intention' ? plan_intention(record) : plan_record(record, at);
 
+const was_changed_again = ({ result }, now, index) =>
+  now && result ? now.ModifyIndex > Math.max(index, result.ModifyIndex) : Boolean(now || result);
+
 async function preview(view, record, at, is_again) {
   const plan = await plan_of(record, at);
   const { before, after, warnings } = plan;
@@ -63,6 +69,7 @@ async function preview(view, record, at, is_again) {
     h('p', null, tally(differs ? [plan] : [], 'record')),
     is_again && notice('care', 'Another client changed this record',
       'Nothing was restored. Review the updated changes below.'),
+    differs && was_changed_again(record, before, at + 1) && later_changes_warning('The record'),
     warnings.length > 0
       && notice('care', 'Some links are not restored', shown(warnings.join('; '))),
     differs && text_difference(`The ${record.title} will ${effect}`,

@@ -30,6 +30,8 @@ async function collect(prefix, state, signal, redraw) {
   return list;
 }
 
+const name_of_export = folder => folder.replace(/\/$/, '').replaceAll('/', '-') || 'keys';
+
 export function ask_to_export(view) {
   const state = { done: 0, total: 0 };
   const run = async () => {
@@ -48,10 +50,11 @@ export function ask_to_export(view) {
     state.is_running = false;
     view.redraw();
   };
-  const name = (view.name.replace(/\/$/, '').replaceAll('/', '-') || 'keys') + '.json';
+  const name = `${name_of_export(view.name)}.json`;
   open_dialog(view, 'Export', close => [
     h('p', null, view.name ? `All keys under ${view.name}` : 'All keys',
-      ', in the format of “praetor kv export”.'),
+      ', in the format of “praetor kv export”. The file has no TTLs, so keys that an import ',
+      'creates are permanent.'),
     row(state.file ? h('a', { class: 'button', href: state.file, download: name }, 'Save the file')
       : button('Prepare export', run, { class: 'main', disabled: Boolean(state.is_running) }),
     button('Close', close)),
@@ -86,12 +89,14 @@ function parse_entries(text) {
   return list.map(parse_entry);
 }
 
-// The folder of the file that becomes the open one. Keys never go anywhere else.
-function source_folder(entries, destination) {
+// The folder of the file that becomes the open one. Keys never go anywhere else. Only the file's
+// name tells which folder was exported; without that, it is taken to be as deep as the open one.
+function source_folder(entries, file_name, destination) {
   const folder = common_folder(entries.map(({ Key }) => Key));
   if (folder.startsWith(destination)) return destination;
-  const depth = destination.split('/').length - 1;
-  return folder.split(/(?<=\/)/).slice(0, depth).join('');
+  const folders = folder.split(/(?<=\/)/).map((_, i, parts) => parts.slice(0, i + 1).join(''));
+  return folders.findLast(one => file_name.startsWith(name_of_export(one)))
+    ?? folders.slice(0, destination.split('/').length - 1).at(-1);
 }
 
 async function plan_import(entries, source, destination) {
@@ -130,7 +135,7 @@ export function ask_to_import(view) {
   const choose_file = ({ target }) => target.files[0] && preview(async () => {
     state.entries = null;
     state.entries = parse_entries(await target.files[0].text());
-    state.source = source_folder(state.entries, view.name);
+    state.source = source_folder(state.entries, target.files[0].name, view.name);
     return state.entries;
   });
   const choose_source = ({ target }) => {

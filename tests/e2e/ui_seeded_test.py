@@ -236,7 +236,7 @@ def writes(home):
         (put_keys("into/y"), "kv/into/",
          ["Import …", ("file", home / "keys.json"), "Import"],
          lambda site: site.put("kv/into/x", "new")),
-        (put_keys("back/x"), "kv/back/?history", ["Revert …", "Restore 1 key"],
+        (put_keys("back/x"), "kv/back/?history", ["Revert …", "Delete 1 key"],
          lambda site: site.delete("kv/back/x")),
         (hold_lock, "kv/held", ["Release the lock …", "Release only this key"],
          lambda site: site.put(f"kv/held?release={site.ids['session']}&ttl=1h",

@@ -83,6 +83,39 @@ def revert_deletion(binary):
         "billing/c": "newer", "billing/d": "4"})
 
 
+@test("reverting an older change says that later ones go too")
+def later_changes(binary):
+    node = Node(binary).start()
+    for number in range(3):
+        node.put("/v1/kv/a", str(number))
+        define(node, "service-defaults", "web", MaxInboundConnections=number)
+        node.put(EXACT + "web", {"Action": "allow", "Description": f"{number}"})
+    node.put(EXACT + "other", {"Action": "allow"})
+    for kind, newest in ("key", 1), ("config&q=defaults", 1), ("intention", 2):
+        tab = see(node, f"dc1/changes?kind={kind}", "Revert")
+        for row, warns in (newest, False), (newest + 1, True):
+            tab.click(f"tbody tr:nth-child({row}) button")
+            tab.until_text("1 changed", "dialog")
+            equal("changed again later" in tab.text("dialog"), warns, kind)
+            tab.click_text("Cancel")
+
+
+@test("an export names lost TTLs, and is imported into a folder of any depth")
+def other_depth(binary):
+    node = Node(binary).start()
+    put_keys(node, {"app/prod/db/host?ttl=1h": "h", "staging/": ""})
+    tab = see(node, "dc1/kv/app/prod/", "in this folder")
+    for step in "Export …", "Prepare export", "Save the file":
+        tab.click_text(step)
+    contains(tab.text("dialog"), "The file has no TTLs")
+    until("the file", (tab.downloads / "app-prod.json").exists)
+    see(node, "dc1/kv/staging/").click_text("Import …")
+    tab.attach("dialog input[type=file]", tab.downloads / "app-prod.json")
+    tab.until_text("staging/db/host will be created", "dialog")
+    tab.click_text("Import")
+    tab.until_text("1 key imported", "dialog")
+
+
 @test("Undo returns exactly what was deleted, with its flags and TTL")
 def undo(binary):
     node = Node(binary).start()
@@ -173,6 +206,8 @@ def rules_stay(binary):
     tab.click_text("Undo")
     tab.until_text("Restored", ".said")
     equal(contents(), before)
+    see(node, "dc1/config/service-intentions/db").click_text("Delete …")
+    tab.until_text("deleted with it: web (L7 rules)", "dialog")
 
 
 @test("an import goes to the open folder, and never over a newer value")
