@@ -39,11 +39,12 @@ void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back({"runtime.memory_max_bytes", limit});
   std::size_t number = 0;
   for (auto* loop : context.all_loops) {
-    const auto name = "runtime.loop." + std::to_string(number++);
-    gauges.push_back({name + ".cpu_ms", gauge_units<std::chrono::milliseconds>(
-                                            loop->cpu_time())});
+    const auto name = std::to_string(number++);
     gauges.push_back(
-        {name + ".longest_turn_us",
+        {"runtime.loop." + name + ".cpu_ms",
+         gauge_units<std::chrono::milliseconds>(loop->cpu_time())});
+    gauges.push_back(
+        {"runtime.loop." + name + ".longest_turn_us",
          gauge_units<std::chrono::microseconds>(loop->longest_turn())});
   }
   for (auto& actor : collect_actor_usage(context)) {
