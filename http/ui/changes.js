@@ -56,17 +56,20 @@ const columns = [
   { title: 'Change', class: 'words',
     cell: one => h('span', { title: one.words }, shown(one.words)) },
   { title: 'By', class: 'by second', cell: one => h('span', { title: one.by }, shown(one.by)) },
-  { title: 'When', class: 'when',
-    cell: one => h('span', { title: `index ${one.index}` }, moment(one.time)) },
 ];
+const time_column = { title: 'When', class: 'when',
+  cell: one => h('span', { title: `index ${one.index}` }, moment(one.time)) };
+
+const is_writable_key = ({ kind, name }) => kind === 'key' && may_write('key', name);
 
 const action_column = view => ({ title: 'Action', class: 'action',
-  cell: ({ record, kind, name, index }) => record ? revert_button(view, record, index)
-    : kind === 'key' && may_write('key', name) && revert_keys_button(view, name, false, index) });
+  cell: one => one.record ? revert_button(view, one.record, one.index)
+    : is_writable_key(one) && revert_keys_button(view, one.name, false, one.index) });
 
 const change_table = (view, rows) => table(view, 'changes', 'Changes, newest first',
-  rows.some(({ record, kind }) => record || kind === 'key')
-    ? [...columns, action_column(view)] : columns,
+  rows.some(one => one.record || is_writable_key(one))
+    ? [...columns, { ...time_column, class: 'when second' }, action_column(view)]
+    : [...columns, time_column],
   rows, one => one.id);
 
 // -- the strip
