@@ -84,8 +84,7 @@ member::member(member_parts parts)
       parts.config.checks_policy.status_max_age > span{};
   services_->configure(parts.config, std::move(services), std::move(checks),
                        std::move(parts.kept));
-  for (const auto& loop : services_->per_loop)
-    parts.rules->on_start(parts.number, loop->services);
+  parts.rules->on_start(parts.number, services_->per_loop.front()->services);
 }
 
 member::~member() = default;
