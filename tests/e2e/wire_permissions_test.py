@@ -266,7 +266,8 @@ EXPECTATIONS = {
 def _():
     offers = {name for path in SOURCES.rglob("*.cpp")
               if not path.is_relative_to(SOURCES / "sim")
-              for name in re.findall(r"\boffer\(\s*(\w+),", path.read_text())}
+              for name in re.findall(r"\boffer(?:_each)?\(\s*(\w+),",
+                                     path.read_text())}
     offers.discard("name")  # the parameter of a function that offers others
     equal(offers, {constant for constant, _ in OFFERED.values()}, "the offers")
     equal(set(OFFERED), {*EXPECTATIONS, *FOR_SERVERS, *FOR_FEDERATION},
