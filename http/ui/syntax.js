@@ -50,7 +50,7 @@ export function value_editor(view, edit, detected, props) {
       tokens && h('pre', { 'aria-hidden': 'true', ref: copy => align(copy.nextSibling) },
         h('div', null, highlighted(tokens))),
       h('textarea', { name: 'value', 'aria-label': 'Value', value: edit.text, spellcheck: 'false',
-        dir: tokens ? 'ltr' : 'auto', oninput: set('text'),
+        dir: tokens ? 'ltr' : 'auto', oninput: set('text'), onchange: set('text'),
         onscroll: event => align(event.target), ...props })),
     h('div', { class: 'actions' },
       h('select', { 'aria-label': 'Syntax', value: language, onchange: set('language') },
