@@ -8,6 +8,7 @@
 // may be missing. Each lane keeps the order of the messages that arrive. When a
 // peer is lost, requests to it fail at once.
 
+#include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
 
 #include <caf/actor.hpp>
@@ -16,6 +17,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 

@@ -1,4 +1,5 @@
 #include "actors/transport/link_codec.hpp"
+#include "protocol/base/bytes.hpp"
 #include "tests/unit/actors/link_world.hpp"
 #include "tests/unit/actors/raw_client.hpp"
 
@@ -150,6 +151,7 @@ TEST_CASE("the connections of servers need no turn of a client loop") {
   REQUIRE(entries.ask("you", for_servers) == "heard you");
   REQUIRE(entries.ask("").size() == 1);
   std::vector<std::promise<void>> blocked;
+  blocked.reserve(site.loops.size());
   for (auto& busy : site.loops)
     blocked.push_back(server::block(busy));
   CHECK(heartbeats.ask("you", for_servers) == "heard you");
