@@ -113,7 +113,7 @@ const nowhere = {
     notice('quiet', location.pathname, ' ', link(url('services'), 'All services'))],
 };
 
-// What a page keeps when it reads its data anew. `input` is for what the user has entered.
+// The fields of a view that outlast a reload of its data. `input` has what the user has entered.
 function view_base(at, name, query, input) {
   const base = { name, query, input, section: at, redraw, say,
     of: sections.find(one => one.at === at)?.view(name, query) || nowhere,

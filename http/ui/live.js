@@ -116,7 +116,7 @@ function repeat(view, signal, step) {
 export const poll = (view, interval_ms, read) => repeat(view, view.signal, async ({ signal }) => {
   const started = performance.now();
   await read(signal);
-  // Whatever waits for a leader is no heavy work.
+  // A read that was slow because it waited for a leader must not delay the next one for long.
   const work_ms = Math.min(performance.now() - started, RETRY_FIRST_MS * 2);
   return Math.max(interval_ms, PAUSE_PER_WORK * work_ms);
 });

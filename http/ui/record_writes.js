@@ -38,6 +38,7 @@ function merged(base, mine, stored) {
   return { ...stored, ...Object.fromEntries(changed.map(name => [name, mine[name]])) };
 }
 
+// `crypto.randomUUID` exists only on HTTPS and localhost.
 function random_uuid() {
   const digits = crypto.getRandomValues(new Uint8Array(32)).values();
   return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'
