@@ -11,7 +11,7 @@ import {
 import { may, may_write_any } from './permissions.js';
 import { history_links } from './history.js';
 import { history_warning, no_undo, read_history_state, undo_of_deletion } from './key_revert.js';
-import { delete_below, keys_below, kv_path, read_at, write_step } from './kv.js';
+import { delete_below, keys_below, kv_path, parent_of, read_at, write_step } from './kv.js';
 import { follow } from './live.js';
 import { table } from './table.js';
 import { ask_to_export, ask_to_import } from './transfer.js';
@@ -112,7 +112,7 @@ function confirm_deletion(view, shown_state, is_again) {
     const now = await examine(view.name);
     if (names_in(now) !== names_in(shown_state)) return confirm_deletion(view, now, true);
     await delete_below(view.name);
-    view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
+    view.go(url('kv', parent_of(view.name)));
     return { text: `${count(keys.length, 'key')} deleted.`,
       undo: now.entries && !history_warning(now.history, now.entries)
         && undo_of_deletion(view.name, now.entries, now.history) };

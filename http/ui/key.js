@@ -17,7 +17,7 @@ import { text_difference } from './differences.js';
 import { key_crumbs } from './folder.js';
 import { follow_versions, history_links, version_strip } from './history.js';
 import { history_warning, read_history_state, undo_of_deletion } from './key_revert.js';
-import { kv_path, read_key, write_step } from './kv.js';
+import { kv_path, parent_of, read_key, write_step } from './kv.js';
 import { follow, poll, POLL_MS } from './live.js';
 import { ask_to_end, may_release } from './sessions.js';
 import { language_of, value_editor } from './syntax.js';
@@ -191,7 +191,7 @@ const ask_to_delete = view => act(view, async () => {
       '. Another client can then take the lock while the holder is still running.'),
     history_warning(history, [entry])], 'Delete', async () => {
     if (!await write_step({ before: entry })) throw new Mistake(CHANGED);
-    view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
+    view.go(url('kv', parent_of(view.name)));
     return { text: `Deleted ${view.name}.`, undo: undo_of_deletion(view.name, [entry], history) };
   });
 });

@@ -41,9 +41,11 @@ export const read_at = (name, is_tree, query, signal) =>
 export const id_of = entry => entry.KeyEscaped || entry.Key;
 export const entry_map = entries => new Map(entries.map(entry => [id_of(entry), entry]));
 
+export const parent_of = name => name.replace(/[^/]*\/?$/, '');
+
 // The deepest folder that has all these keys.
 export const common_folder = keys => keys.reduce((folder, key) => {
-  while (!key.startsWith(folder)) folder = folder.replace(/[^/]*\/$/, '');
+  while (!key.startsWith(folder)) folder = parent_of(folder);
   return folder;
 }, (keys[0] || '').replace(/[^/\uFFFD]*$/, '').replace(/[^/]*\uFFFD.*/s, ''));
 
